@@ -28,6 +28,7 @@ internal sealed class Keyspace
         Log = new RevisionIndex(Math.Max(MvccStore.FirstWriteRevision, compacted), scale, Keys.Table.Memory);
         Segments = new ValueSegments(scale);
         LastChanges = new WriteChanges(Keys.Table);
+        Leases = new LeaseSet(Keys.Table, scale);
     }
 
     /// <summary>The versions by key.</summary>
@@ -45,7 +46,7 @@ internal sealed class Keyspace
     /// <summary>The most bytes of previous values that one write has copied for its watchers.</summary>
     public long CopiedBytesPeak { get; private set; }
 
-    public LeaseSet Leases { get; } = new();
+    public LeaseSet Leases { get; }
 
     /// <summary>The revision of the last write; 1 before the first.</summary>
     public long CurrentRevision { get; private set; }
@@ -136,7 +137,7 @@ internal sealed class Keyspace
         }
 
         Count(entry);
-        Leases.Move(kv.Key, leased, kv.Lease);
+        Leases.Move(index, leased, kv.Lease);
     }
 
     /// <summary>Records the deletion of a key that exists.</summary>

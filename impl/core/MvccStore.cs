@@ -13,7 +13,7 @@ internal sealed class MvccStore
     /// <summary>The revision of the first write; revision 1 is the empty store.</summary>
     public const long FirstWriteRevision = 2;
 
-    /// <summary>The memory of a lease in bytes, without its keys.</summary>
+    /// <summary>The bytes that a lease counts toward the store's size and its quota, without its keys.</summary>
     public const long LeaseBytes = 320;
 
     /// <summary>
@@ -76,7 +76,7 @@ internal sealed class MvccStore
     }
 
     /// <summary>Lists all leases by ID, without their keys.</summary>
-    public IReadOnlyList<LeaseInfo> ListLeases() => [.. Leases.All.Select(lease => lease.Info)];
+    public IReadOnlyList<LeaseInfo> ListLeases() => Leases.Copy();
 
     public Result<LeaseGrantResult> GrantLease(long id, long seconds)
     {
@@ -106,13 +106,11 @@ internal sealed class MvccStore
         }
 
         Keyspace.Begin();
-        var keys = lease.Keys.ToArray();
-        foreach (var key in keys)
+        Keyspace.LastChanges.Expect(Leases.KeysOf(id).Count());
+        for (var next = Leases.FindKey(id, Bytes.Empty); next is { } key;)
         {
-            if (Keyspace.Keys.Find(key) is { IsLive: true } index)
-            {
-                Keyspace.Record(index, KeyValue.Tombstone(key, Keyspace.WriteRevision));
-            }
+            Keyspace.Delete(key);
+            next = Leases.FindKey(id, key.Key, isAfter: true);
         }
 
         var deleted = Keyspace.LastChanges.Length;

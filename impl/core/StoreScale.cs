@@ -21,7 +21,6 @@ internal sealed record StoreScale
         CollectedAtOnce = 1,
         SampledChanges = 1,
         ScrubbedAtOnce = 8,
-        RenewalsKept = 0,
         LeasesAtOnce = 1,
         SegmentBytes = 2000,
         ChunkBytes = 64,
@@ -66,11 +65,6 @@ internal sealed record StoreScale
 
     /// <summary>The growth of a store after which automatic compaction stops waiting for an idle scan.</summary>
     public long HeldBytes { get; init; } = 1L << 30;
-
-    /// <summary>
-    /// The number of outdated deadlines, beyond two for each lease, that renewals may leave in the queue.
-    /// </summary>
-    public int RenewalsKept { get; init; } = 64;
 
     /// <summary>The number of leases that expire before a pause: etcd's rate. At least 1.</summary>
     public int LeasesAtOnce { get; init; } = 500;

@@ -492,7 +492,7 @@ public sealed class WatchableStore
         using (_lock.Enter())
         {
             return _mvcc.Leases.Find(id) is { } lease
-                ? lease.Info with { Keys = [.. lease.Keys] }
+                ? lease.Info with { Keys = [.. _mvcc.Leases.KeysOf(id).Select(static key => Bytes.Copy(key.Key.Span))] }
                 : null;
         }
     }
@@ -513,7 +513,7 @@ public sealed class WatchableStore
     {
         using (_lock.Enter())
         {
-            return _mvcc.Leases.Find(id)?.IsWithin(ranges) ?? true;
+            return _mvcc.Leases.IsWithin(id, ranges);
         }
     }
 

@@ -27,7 +27,7 @@ public sealed record LeaseInfo(long Id, long Seconds)
 /// <summary>Identifies a grant of a lease, since IDs can be reused.</summary>
 /// <param name="Id">The ID of the lease.</param>
 /// <param name="Grant">See <see cref="LeaseInfo.Grant"/>.</param>
-internal readonly record struct LeaseGrant(long Id, long Grant);
+internal readonly record struct LeaseGrant(long Id, long Grant) : ILeaseRow;
 
 /// <summary>Represents the result of granting a lease.</summary>
 /// <param name="Revision">The store's revision, which a grant does not change.</param>

@@ -27,8 +27,10 @@ public sealed class Lessor
 
     /// <summary>Guards the two fields below. Taken before the store's lock, never after it.</summary>
     private readonly object _gate = new();
-    private readonly Dictionary<long, (long Deadline, long Grant)> _deadlines = [];
-    private readonly PriorityQueue<long, (long Deadline, long Id)> _queue = new();
+    private readonly LeaseTable<Timed> _deadlines;
+
+    /// <summary>The same leases as in <see cref="_deadlines"/>, by deadline.</summary>
+    private readonly SortedRows<Queued> _queue;
 
     /// <summary>
     /// Initializes a new instance of the <see cref="Lessor"/> class. A store must have only one lessor.
@@ -45,14 +47,28 @@ public sealed class Lessor
         _store = store;
         _time = time;
         _entropy = entropy;
+        _deadlines = new LeaseTable<Timed>(store.Scale);
+        _queue = new SortedRows<Queued>(store.Scale);
         foreach (var lease in store.ListLeases())
         {
             Extend(lease, Extension);
         }
     }
 
-    /// <summary>The memory that the deadlines of the leases hold.</summary>
-    internal long MemoryBytes => 0;
+    /// <summary>The memory that the deadlines hold, and that a node holds or sets aside for the leases.</summary>
+    internal long MemoryBytes
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _deadlines.MemoryBytes + _queue.MemoryBytes + (CountNodeBytes?.Invoke(_deadlines.Count) ?? 0);
+            }
+        }
+    }
+
+    /// <summary>Counts a node's memory for a number of leases. It is set before other threads use the lessor.</summary>
+    internal Func<long, long>? CountNodeBytes { get; set; }
 
     /// <summary>Raised on the caller's thread after a grant, whose deadline may be the next one.</summary>
     internal event Action? Granted;
@@ -151,7 +167,7 @@ public sealed class Lessor
     {
         lock (_gate)
         {
-            return _deadlines.TryGetValue(id, out var known) ? _time.GetElapsedTime(Now(), known.Deadline) : default;
+            return _deadlines.Find(id) is { } known ? _time.GetElapsedTime(Now(), known.Deadline) : default;
         }
     }
 
@@ -168,10 +184,9 @@ public sealed class Lessor
 
         lock (_gate)
         {
-            var deadline = Now();
-            if (_deadlines.TryAdd(lease.Id, (deadline, lease.Grant)))
+            if (_deadlines.Find(lease.Id) is null)
             {
-                _queue.Enqueue(lease.Id, (deadline, lease.Id));
+                Track(new Timed(lease.Id, Now(), lease.Grant));
             }
         }
     }
@@ -183,9 +198,9 @@ public sealed class Lessor
     {
         lock (_gate)
         {
-            if (grant == 0 || (_deadlines.TryGetValue(id, out var known) && known.Grant == grant))
+            if (_deadlines.Find(id) is { } known && (grant == 0 || known.Grant == grant))
             {
-                _deadlines.Remove(id);
+                Untrack(known);
             }
         }
     }
@@ -202,7 +217,7 @@ public sealed class Lessor
         lock (_gate)
         {
             // An expired lease can't be renewed, since its revocation may be under way.
-            if (!_deadlines.TryGetValue(id, out var known) || known.Grant != lease.Grant || known.Deadline <= Now())
+            if (_deadlines.Find(id) is not { } known || known.Grant != lease.Grant || known.Deadline <= Now())
             {
                 return 0;
             }
@@ -231,7 +246,7 @@ public sealed class Lessor
                 return null;
             }
 
-            var left = _deadlines.TryGetValue(id, out var known) ? known.Deadline - Now() : 0;
+            var left = _deadlines.Find(id) is { } known ? known.Deadline - Now() : 0;
             return lease with { RemainingSeconds = left > 0 ? left / _time.TimestampFrequency : -1 };
         }
     }
@@ -243,12 +258,12 @@ public sealed class Lessor
         lock (_gate)
         {
             // Leases that have expired and are being revoked are no longer tracked; they come first.
-            return
+            return new LeaseList(
             [
-                .. leases
-                    .OrderBy(lease => _deadlines.TryGetValue(lease.Id, out var known) ? known.Deadline : long.MinValue)
-                    .ThenBy(lease => lease.Grant),
-            ];
+                .. LeaseList.RowsOf(leases)
+                    .OrderBy(lease => _deadlines.Find(lease.Id)?.Deadline ?? long.MinValue)
+                    .ThenBy(static lease => lease.Grant),
+            ]);
         }
     }
 
@@ -260,7 +275,7 @@ public sealed class Lessor
     {
         lock (_gate)
         {
-            return NextDeadline() is { } deadline
+            return _queue.Min?.Deadline is { } deadline
                 ? _time.GetElapsedTime(Math.Min(Now(), deadline), deadline)
                 : null;
         }
@@ -293,34 +308,18 @@ public sealed class Lessor
         lock (_gate)
         {
             var now = Now();
-            while (due.Count < leasesMax && NextDeadline() is { } deadline && deadline <= now)
+            while (due.Count < leasesMax && FindNext() is { } next && next.Deadline <= now)
             {
-                var id = _queue.Dequeue();
-                _deadlines.Remove(id, out var known);
-                due.Add(new LeaseGrant(id, known.Grant));
+                Untrack(next);
+                due.Add(new LeaseGrant(next.Id, next.Grant));
             }
         }
 
         return due;
     }
 
-    /// <summary>
-    /// Gets the earliest valid deadline. Renewals leave outdated entries in the queue, which are skipped.
-    /// </summary>
-    private long? NextDeadline()
-    {
-        while (_queue.TryPeek(out var id, out var place))
-        {
-            if (_deadlines.TryGetValue(id, out var known) && known.Deadline == place.Deadline)
-            {
-                return known.Deadline;
-            }
-
-            _queue.Dequeue();
-        }
-
-        return null;
-    }
+    /// <summary>Finds the lease that expires first.</summary>
+    private Timed? FindNext() => _queue.Min is { } first ? _deadlines.Find(first.Id) : null;
 
     /// <summary>The number of leases to revoke before a pause.</summary>
     internal int LeasesAtOnce => _store.Scale.LeasesAtOnce;
@@ -330,32 +329,29 @@ public sealed class Lessor
     {
         var length = (Int128)((lease.Seconds + more.TotalSeconds) * _time.TimestampFrequency);
         var deadline = long.CreateSaturating(Now() + length);
-        if (_deadlines.TryGetValue(lease.Id, out var known) && known.Grant > lease.Grant)
+        if (_deadlines.Find(lease.Id)?.Grant > lease.Grant)
         {
             // This lease has ended, and its ID was granted again.
             return;
         }
 
-        _deadlines[lease.Id] = (deadline, lease.Grant);
-        if (_queue.Count > (2 * _deadlines.Count) + _store.Scale.RenewalsKept)
-        {
-            Rebuild();
-        }
-        else
-        {
-            _queue.Enqueue(lease.Id, (deadline, lease.Id));
-        }
+        Track(new Timed(lease.Id, deadline, lease.Grant));
     }
 
-    /// <summary>Removes the outdated entries that renewals left in the queue.</summary>
-    private void Rebuild()
+    private void Track(Timed lease)
     {
-        _queue.Clear();
-        foreach (var (id, (deadline, _)) in _deadlines)
+        if (_deadlines.Set(lease) is { } replaced)
         {
-            // The queue orders by deadline and ID, so the order of the dictionary does not matter.
-            _queue.Enqueue(id, (deadline, id));
+            _queue.Remove(replaced.Place);
         }
+
+        _queue.Set(lease.Place, lease.Place);
+    }
+
+    private void Untrack(Timed lease)
+    {
+        _deadlines.Remove(lease.Id);
+        _queue.Remove(lease.Place);
     }
 
     /// <summary>Draws an unused lease ID. Another grant may take it first; then another one must be drawn.</summary>
@@ -370,5 +366,18 @@ public sealed class Lessor
         }
 
         return id;
+    }
+
+    /// <summary>The deadline of a lease, as a timestamp.</summary>
+    private readonly record struct Timed(long Id, long Deadline, long Grant) : ILeaseRow
+    {
+        public Queued Place => new(Deadline, Id);
+    }
+
+    /// <summary>A place in the queue, which is ordered by deadline and then by ID.</summary>
+    private readonly record struct Queued(long Deadline, long Id) : IComparable<Queued>
+    {
+        public int CompareTo(Queued other) =>
+            Deadline == other.Deadline ? Id.CompareTo(other.Id) : Deadline.CompareTo(other.Deadline);
     }
 }

@@ -49,10 +49,9 @@ public static class SnapshotFormat
         var buffer = new ArrayBufferWriter<byte>((int)Math.Min(2 * ChunkBytes, size));
         var (crc, written) = (0u, 0L);
         WriteHeader(buffer, snapshot, count);
-        foreach (var change in snapshot.Stream)
+        foreach (var buffered in WriteItems(buffer, snapshot))
         {
-            WriteEvent(buffer, change, snapshot.CompactRevision);
-            if (buffer.WrittenCount >= ChunkBytes)
+            if (buffered >= ChunkBytes)
             {
                 crc = StoreHash.Add(crc, buffer.WrittenSpan);
                 written += buffer.WrittenCount;
@@ -131,11 +130,23 @@ public static class SnapshotFormat
         Write(buffer, snapshot.Leases.Count);
         Write(buffer, events);
         Write(buffer, snapshot.Grants);
-        foreach (var lease in snapshot.Leases)
+    }
+
+    /// <summary>Writes one lease or event in each step, and returns the number of bytes in the buffer.</summary>
+    private static IEnumerable<int> WriteItems(ArrayBufferWriter<byte> buffer, StoreSnapshot snapshot)
+    {
+        foreach (var lease in LeaseList.RowsOf(snapshot.Leases))
         {
             Write(buffer, lease.Id);
             Write(buffer, lease.Seconds);
             Write(buffer, lease.Grant);
+            yield return buffer.WrittenCount;
+        }
+
+        foreach (var change in snapshot.Stream)
+        {
+            WriteEvent(buffer, change, snapshot.CompactRevision);
+            yield return buffer.WrittenCount;
         }
     }
 

@@ -16,7 +16,7 @@ internal sealed class SnapshotReader(long length, Action<Event> onEvent)
     /// <summary>Leaves room in an array for the part that completes an item.</summary>
     private const int MaxItemBytes = 2_000_000_000;
 
-    private readonly List<LeaseInfo> _leases = [];
+    private readonly RowList<Lease> _leases = [];
     private long _events;
     private Event? _last;
 
@@ -102,7 +102,7 @@ internal sealed class SnapshotReader(long length, Action<Event> onEvent)
         }
 
         return _header is { } header && IsComplete
-            ? new SnapshotMetadata(header.Revision, header.Compacted, _leases, header.Grants)
+            ? new SnapshotMetadata(header.Revision, header.Compacted, new LeaseList(_leases), header.Grants)
             : throw new InvalidDataException(_trouble ?? "The snapshot ends in the middle of an entry.");
     }
 
@@ -159,7 +159,7 @@ internal sealed class SnapshotReader(long length, Action<Event> onEvent)
         }
         else if (_leases.Count < header.Leases)
         {
-            _leases.Add(new LeaseInfo(item.Number(), item.Number()) { Grant = item.Number() });
+            _leases.Add(new Lease(item.Number(), item.Number(), item.Number()));
         }
         else if (item.Event(_last) is { } change)
         {

@@ -17,9 +17,9 @@ internal static class StoreLoader
     {
         var metadata = manifest.Metadata;
         var keyspace = new Keyspace(scale, metadata.Revision, metadata.CompactRevision);
-        foreach (var lease in metadata.Leases)
+        foreach (var lease in LeaseList.RowsOf(metadata.Leases))
         {
-            keyspace.Leases.Add(new Lease(lease.Id, lease.Seconds, lease.Grant));
+            keyspace.Leases.Add(lease);
         }
 
         keyspace.Leases.Grants = metadata.Grants;
@@ -63,7 +63,7 @@ internal static class StoreLoader
             var index = keyspace.Keys.Table[id];
             if (keyspace.Leases.Count > 0 && index.Live is { Version.Lease: not 0 and var lease })
             {
-                keyspace.Leases.Move(Bytes.Copy(index.Key.Span), 0, lease);
+                keyspace.Leases.Move(index, 0, lease);
             }
 
             var isLive = index.IsLive;

@@ -19,6 +19,12 @@ internal sealed class LeaderLeases(
     Mailbox<INodeMail> mailbox,
     Supervisor supervisor)
 {
+    /// <summary>Bounds the memory of the revocations that wait while the log doesn't advance.</summary>
+    private const int MaxEnding = 2000;
+
+    /// <summary>The number of revocations in progress. They end on any thread.</summary>
+    private int _ending;
+
     /// <summary>The last term in which this member started to time leases.</summary>
     private long _promotedTerm;
 
@@ -57,8 +63,9 @@ internal sealed class LeaderLeases(
         }
 
         var term = raft.Term;
-        foreach (var lease in lessor.TakeDue(lessor.LeasesAtOnce))
+        foreach (var lease in lessor.TakeDue(Math.Min(lessor.LeasesAtOnce, MaxEnding - Volatile.Read(ref _ending))))
         {
+            Interlocked.Increment(ref _ending);
             supervisor.Run("node.lease", () => EndAsync(lease, term));
         }
     }
@@ -90,6 +97,10 @@ internal sealed class LeaderLeases(
             // Not committed, or the outcome is unknown. Revoking it twice is harmless, and a later term restarts all
             // leases.
             mailbox.Add(new LeaseNotEnded(lease, term));
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _ending);
         }
     }
 }

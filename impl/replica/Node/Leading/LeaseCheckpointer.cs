@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Vigil.Api;
 using Vigil.Api.Peers;
+using Vigil.Core;
 using Vigil.Raft;
 using Vigil.Server.Node.Machine;
 
@@ -28,8 +29,8 @@ internal sealed class LeaseCheckpointer(RaftNode raft, ReplicatedState machine, 
     /// <summary>The index of a checkpoint that Raft has not accepted yet.</summary>
     private const long NotProposed = long.MaxValue;
 
-    /// <summary>The grants, by lease, that a new leader has extended since their last renewal.</summary>
-    private readonly Dictionary<long, long> _extended = [];
+    /// <summary>The leases that a new leader has extended since their last renewal.</summary>
+    private readonly LeaseTable<LeaseGrant> _extended = new(machine.Store.Scale);
 
     /// <summary>Who waits until the next checkpoint is applied.</summary>
     private readonly List<CheckpointRequest> _requests = [];
@@ -61,6 +62,7 @@ internal sealed class LeaseCheckpointer(RaftNode raft, ReplicatedState machine, 
             _extended.Clear();
         }
 
+        machine.LeaseMemory.Report(Checkpoints.MemoryBytes, _extended.MemoryBytes);
         if (!IsLeading)
         {
             Answer();
@@ -150,19 +152,19 @@ internal sealed class LeaseCheckpointer(RaftNode raft, ReplicatedState machine, 
             machine.Lessor.Limit(lease, left > least ? left : least);
             if (isExtended || left < least)
             {
-                _extended[lease.Id] = lease.Grant;
+                _extended.Set(new LeaseGrant(lease.Id, lease.Grant));
             }
         }
     }
 
     private void Propose()
     {
-        var leases = machine.Lessor.Measured == 0 ? [] : machine.Store.ListLeases();
+        var leases = machine.Lessor.Measured == 0 ? [] : LeaseList.RowsOf(machine.Store.ListLeases());
         ReadOnlyMemory<byte>[] entries =
         [
             .. leases.Where(lease => Checkpoints.IsLong(lease.Seconds))
                 .Select(lease => LeaseCheckpoints.Write(
-                    lease, machine.Lessor.LeftOf(lease.Id), _extended.GetValueOrDefault(lease.Id) == lease.Grant))
+                    lease, machine.Lessor.LeftOf(lease.Id), (_extended.Find(lease.Id)?.Grant ?? 0) == lease.Grant))
                 .Chunk(LeasesPerEntry)
                 .Select(times => ProposalOf(new LeaseTimes { Term = _term, Times = { times } }).ToByteArray()),
         ];

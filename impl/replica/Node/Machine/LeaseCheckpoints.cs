@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using Vigil.Api.Peers;
 using Vigil.Core;
 
@@ -17,8 +19,14 @@ namespace Vigil.Server.Node.Machine;
 /// <param name="time">The monotonic clock.</param>
 internal sealed class LeaseCheckpoints(WatchableStore store, TimeSpan grace, TimeProvider time)
 {
-    private readonly Dictionary<long, (LeaseInfo Lease, long Since, TimeSpan Left, bool IsExtended)> _times = [];
+    private readonly LeaseTable<KnownTime> _times = new(store.Scale);
     private bool _hasCheckpoint;
+
+    /// <summary>The size of one known time.</summary>
+    public static int RowBytes => Unsafe.SizeOf<KnownTime>();
+
+    /// <summary>The memory that the known times hold.</summary>
+    public long MemoryBytes => _times.MemoryBytes;
 
     /// <summary>The term of the last applied entry.</summary>
     public long Term { get; private set; }
@@ -28,14 +36,14 @@ internal sealed class LeaseCheckpoints(WatchableStore store, TimeSpan grace, Tim
 
     /// <summary>The leases whose time is known; it is negative once it has run out.</summary>
     public IEnumerable<(LeaseInfo Lease, TimeSpan Left, bool IsExtended)> Known =>
-        _times.Values.Select(one => (one.Lease, one.Left - time.GetElapsedTime(one.Since), one.IsExtended));
+        _times.Select(one => (one.Lease.Info, LeftOf(one), one.IsExtended));
 
-    /// <summary>The form of a lease's time in the log and in snapshots, rounded up.</summary>
-    public static LeaseTime Write(LeaseInfo lease, TimeSpan left, bool isExtended) => new()
+    /// <summary>The form of a lease's time in the log.</summary>
+    public static LeaseTime Write(Core.Lease lease, TimeSpan left, bool isExtended) => new()
     {
         Id = lease.Id,
         Grant = lease.Grant,
-        Milliseconds = (long)Math.Ceiling(left.TotalMilliseconds),
+        Milliseconds = RoundUp(left),
         Extended = isExtended,
     };
 
@@ -43,7 +51,7 @@ internal sealed class LeaseCheckpoints(WatchableStore store, TimeSpan grace, Tim
     public bool IsLong(long seconds) => seconds > grace.TotalSeconds;
 
     /// <summary>Whether the time of a lease is known.</summary>
-    public bool Contains(long id) => _times.ContainsKey(id);
+    public bool Contains(long id) => _times.Find(id) is not null;
 
     /// <summary>Notes the term of an entry, before it is applied.</summary>
     public void Follow(long term)
@@ -66,7 +74,7 @@ internal sealed class LeaseCheckpoints(WatchableStore store, TimeSpan grace, Tim
     {
         if (result.Value is LeaseGrantResult { Lease: var lease } && IsLong(lease.Seconds))
         {
-            _times[lease.Id] = (lease, time.GetTimestamp(), TimeSpan.FromSeconds(lease.Seconds), IsExtended: false);
+            Set(lease, TimeSpan.FromSeconds(lease.Seconds), isExtended: false);
         }
         else if (result.Value is LeaseRevokeResult && command is RevokeLeaseCommand revoke)
         {
@@ -84,47 +92,56 @@ internal sealed class LeaseCheckpoints(WatchableStore store, TimeSpan grace, Tim
         }
 
         _hasCheckpoint = true;
-        Take(checkpoint.Times);
+        Take(checkpoint.Times.Select(KeptTime.Of));
         _times.Remove(checkpoint.Renewed);
         if (checkpoint.RenewedSeconds > 0)
         {
-            foreach (var (id, _) in _times.Where(one => one.Value.Lease.Seconds == checkpoint.RenewedSeconds))
-            {
-                _times.Remove(id);
-            }
+            _times.RemoveAll(one => one.Lease.Seconds == checkpoint.RenewedSeconds);
         }
 
         return true;
     }
 
     /// <summary>The current times for the head of a snapshot; null if there are none.</summary>
-    public LeaseTimes? Keep() => IsEmpty && !_hasCheckpoint
+    public KeptTimes? Keep() => IsEmpty && !_hasCheckpoint
         ? null
-        : new LeaseTimes
-        {
-            Term = _hasCheckpoint ? Term : 0,
-            Times = { Known.Select(static one => Write(one.Lease, one.Left, one.IsExtended)) },
-        };
+        : new KeptTimes(
+            _hasCheckpoint ? Term : 0,
+            [.. _times.Select(one => new KeptTime(one.Id, one.Lease.Grant, RoundUp(LeftOf(one)), one.IsExtended))]);
 
     /// <summary>Replaces the times with those of a snapshot, whose store is installed.</summary>
     /// <param name="kept">What <see cref="Keep"/> returned.</param>
     /// <param name="term">The snapshot's term.</param>
-    public void Replace(LeaseTimes? kept, long term)
+    public void Replace(KeptTimes? kept, long term)
     {
         _times.Clear();
         (Term, _hasCheckpoint) = (term, kept?.Term == term);
         Take(kept?.Times ?? []);
     }
 
-    private void Take(IEnumerable<LeaseTime> times)
+    private static long RoundUp(TimeSpan left) => (long)Math.Ceiling(left.TotalMilliseconds);
+
+    private TimeSpan LeftOf(KnownTime known) => known.Left - time.GetElapsedTime(known.Since);
+
+    private void Set(LeaseInfo lease, TimeSpan left, bool isExtended) =>
+        _times.Set(new KnownTime(Core.Lease.Of(lease), time.GetTimestamp(), left, isExtended));
+
+    private void Take(IEnumerable<KeptTime> times)
     {
         foreach (var one in times)
         {
             if (store.FindGrant(one.Id) is { } lease && lease.Grant == one.Grant)
             {
                 var left = TimeSpan.FromMilliseconds(Math.Clamp(one.Milliseconds, 0, 1000 * lease.Seconds));
-                _times[one.Id] = (lease, time.GetTimestamp(), left, one.Extended);
+                Set(lease, left, one.IsExtended);
             }
         }
+    }
+
+    /// <summary>The time that a lease had left at a timestamp.</summary>
+    [StructLayout(LayoutKind.Sequential, Pack = 1)]
+    private readonly record struct KnownTime(Core.Lease Lease, long Since, TimeSpan Left, bool IsExtended) : ILeaseRow
+    {
+        public long Id => Lease.Id;
     }
 }

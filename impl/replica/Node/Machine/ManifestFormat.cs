@@ -9,26 +9,30 @@ namespace Vigil.Server.Node.Machine;
 internal static class ManifestFormat
 {
     /// <summary>Converts a manifest whose segments were flushed.</summary>
-    public static KeptStore Write(Manifest manifest) => new()
+    /// <returns>Messages whose concatenation is the <see cref="KeptStore"/>. Each is valid until the next.</returns>
+    public static IEnumerable<KeptStore> Write(Manifest manifest)
     {
-        Revision = manifest.Metadata.Revision,
-        CompactRevision = manifest.Metadata.CompactRevision,
-        Grants = manifest.Metadata.Grants,
-        Leases =
+        var (revision, compacted, leases, grants) = manifest.Metadata;
+        yield return new KeptStore { Revision = revision, CompactRevision = compacted, Grants = grants };
+        var kept = new KeptLease();
+        var message = new KeptStore { Leases = { kept } };
+        foreach (var lease in LeaseList.RowsOf(leases))
         {
-            manifest.Metadata.Leases.Select(
-                static lease => new KeptLease { Id = lease.Id, Seconds = lease.Seconds, Grant = lease.Grant }),
-        },
-        Segments = { manifest.Segments.Select(Write) },
-    };
+            (kept.Id, kept.Seconds, kept.Grant) = lease;
+            yield return message;
+        }
+
+        foreach (var segment in manifest.Segments)
+        {
+            yield return new KeptStore { Segments = { Write(segment) } };
+        }
+    }
 
     /// <summary>Reads a manifest, whose segments still have to be attached to their files.</summary>
-    public static Manifest Read(KeptStore store) => new(
-        new SnapshotMetadata(
-            store.Revision,
-            store.CompactRevision,
-            [.. store.Leases.Select(static lease => new LeaseInfo(lease.Id, lease.Seconds) { Grant = lease.Grant })],
-            store.Grants),
+    /// <param name="store">The manifest without its leases.</param>
+    /// <param name="leases">Its leases.</param>
+    public static Manifest Read(KeptStore store, LeaseList leases) => new(
+        new SnapshotMetadata(store.Revision, store.CompactRevision, leases, store.Grants),
         [.. store.Segments.Select(Read)]);
 
     private static KeptSegment Write(SegmentState state)

@@ -1,5 +1,3 @@
-using System.Buffers.Binary;
-using Google.Protobuf;
 using Vigil.Api.Peers;
 using Vigil.Core;
 using Vigil.Raft;
@@ -12,15 +10,19 @@ namespace Vigil.Server.Node.Machine;
 /// Its binary format begins with the length of the head (4 bytes, little-endian) and the head. On the disk, the head
 /// includes the store's manifest. For other members, and in format 1 on the disk, the store's snapshot follows.
 /// </remarks>
-/// <param name="head">Everything except the store.</param>
+/// <param name="head">Everything except the store and the times of the leases.</param>
 /// <param name="store">The store.</param>
-internal sealed class MemberSnapshot(MemberState head, Manifest store) : ISnapshotState
+/// <param name="times">The times of the leases; null if there are none.</param>
+internal sealed class MemberSnapshot(MemberState head, Manifest store, KeptTimes? times = null) : ISnapshotState
 {
-    /// <summary>Everything except the store.</summary>
+    /// <summary>Everything except the store and the times of the leases.</summary>
     public MemberState Head => head;
 
     /// <summary>The store.</summary>
     public Manifest Store => store;
+
+    /// <summary>The times of the leases; null if there are none.</summary>
+    public KeptTimes? Times => times;
 
     /// <summary>
     /// The content of <see cref="Store"/>, if it was already built for the store that it replaces; otherwise null.
@@ -28,33 +30,23 @@ internal sealed class MemberSnapshot(MemberState head, Manifest store) : ISnapsh
     public Keyspace? Built { get; set; }
 
     /// <inheritdoc/>
-    public long Length => 4 + WithManifest().CalculateSize();
+    public long Length => new MemberHeadWriter(head, store, times).Length;
 
     /// <inheritdoc/>
     public IEnumerable<ReadOnlyMemory<byte>> Write()
     {
         Invariant.Holds(!store.Unflushed.Any(), "A manifest was saved before its segments.");
-        return [Write(WithManifest())];
+        return new MemberHeadWriter(head, store, times).Write();
     }
 
     /// <summary>Serializes the state for another member. Values are read as the parts are requested.</summary>
     public (long Length, IEnumerable<ReadOnlyMemory<byte>> Parts) Export()
     {
-        var (first, snapshot) = (Write(head), store.ReadSnapshot());
-        return (first.Length + SnapshotFormat.SizeOf(snapshot), SnapshotFormat.Write(snapshot).Prepend(first));
+        var (first, snapshot) = (new MemberHeadWriter(head, store: null, times), store.ReadSnapshot());
+        return (first.Length + SnapshotFormat.SizeOf(snapshot), first.Write().Concat(SnapshotFormat.Write(snapshot)));
     }
 
     /// <summary>The state in a snapshot that this application has created or read.</summary>
     public static MemberSnapshot Of(Snapshot snapshot) =>
         snapshot.State as MemberSnapshot ?? throw Invariant.Unreachable("The snapshot does not have a member's state.");
-
-    private static byte[] Write(MemberState state)
-    {
-        var bytes = new byte[4 + state.CalculateSize()];
-        BinaryPrimitives.WriteInt32LittleEndian(bytes, bytes.Length - 4);
-        state.WriteTo(bytes.AsSpan(4));
-        return bytes;
-    }
-
-    private MemberState WithManifest() => new(head) { Store = ManifestFormat.Write(store) };
 }

@@ -1,7 +1,3 @@
-using System.Buffers;
-using System.Buffers.Binary;
-using Google.Protobuf;
-using Vigil.Api.Peers;
 using Vigil.Core;
 using Vigil.Raft;
 using Vigil.Storage;
@@ -14,13 +10,16 @@ namespace Vigil.Server.Node.Machine;
 /// <param name="isOwn">Whether it is from this member's disk, so that it may name files there instead.</param>
 internal sealed class MemberSnapshotReader(long length, SnapshotImport import, bool isOwn) : ISnapshotStateReader
 {
-    private const int LengthBytes = 4;
+    private const int LengthBytes = MemberHeadWriter.LengthBytes;
 
-    /// <summary>The head and its length. It grows with what is received, not by what is announced.</summary>
-    private readonly ArrayBufferWriter<byte> _head = new();
+    /// <summary>The number of bytes of the head and its length that were received.</summary>
+    private long _position;
 
-    /// <summary>The end of the head; that of its length as long as that is unknown.</summary>
-    private long _headEnd = LengthBytes;
+    /// <summary>The length of the head, as far as its bytes were received.</summary>
+    private long _headLength;
+
+    /// <summary>Null until the length of the head is complete.</summary>
+    private MemberHeadReader? _head;
 
     /// <summary>Null until the head is complete, and for ever if it has no valid length.</summary>
     private SnapshotReader? _store;
@@ -32,21 +31,21 @@ internal sealed class MemberSnapshotReader(long length, SnapshotImport import, b
     /// <inheritdoc/>
     public void Add(ReadOnlySpan<byte> part)
     {
-        while (_store is null && _headEnd <= Math.Min(length, Array.MaxLength) && !part.IsEmpty)
+        for (; _position < LengthBytes && !part.IsEmpty; part = part[1..])
         {
-            var taken = (int)Math.Min(part.Length, _headEnd - _head.WrittenCount);
-            _head.Write(part[..taken]);
-            part = part[taken..];
-            if (_headEnd == LengthBytes && _head.WrittenCount == LengthBytes)
-            {
-                // An impossible length is beyond the end.
-                _headEnd += BinaryPrimitives.ReadUInt32LittleEndian(_head.WrittenSpan);
-            }
+            _headLength |= (long)part[0] << (int)(8 * _position++);
+        }
 
-            if (_head.WrittenCount == _headEnd)
-            {
-                _store = new SnapshotReader(length - _headEnd, import.Add);
-            }
+        // An impossible length is beyond the end.
+        var headEnd = LengthBytes + _headLength;
+        if (_store is null && _position >= LengthBytes && headEnd <= Math.Min(length, Array.MaxLength))
+        {
+            var taken = (int)Math.Min(part.Length, headEnd - _position);
+            _head ??= new MemberHeadReader(_headLength);
+            _head.Add(part[..taken]);
+            part = part[taken..];
+            _position += taken;
+            _store = _position == headEnd ? new SnapshotReader(length - headEnd, import.Add) : null;
         }
 
         _store?.Add(part);
@@ -55,23 +54,14 @@ internal sealed class MemberSnapshotReader(long length, SnapshotImport import, b
     /// <inheritdoc/>
     public ISnapshotState End()
     {
-        if (_store is null)
+        if (_head is null || _store is null)
         {
             throw new InvalidDataException(
                 $"The member's snapshot of {length} bytes is damaged: its header is incomplete.");
         }
 
-        try
-        {
-            var head = MemberState.Parser.ParseFrom(_head.WrittenSpan[LengthBytes..]);
-            var kept = head.Store;
-            head.Store = null;
-            return new MemberSnapshot(
-                head, isOwn && kept is not null ? ManifestFormat.Read(kept) : import.End(_store.End()));
-        }
-        catch (InvalidProtocolBufferException e)
-        {
-            throw new InvalidDataException("The member's snapshot is damaged: its header can't be read.", e);
-        }
+        var (head, kept, leases, times) = _head.End();
+        return new MemberSnapshot(
+            head, isOwn && kept is not null ? ManifestFormat.Read(kept, leases) : import.End(_store.End()), times);
     }
 }

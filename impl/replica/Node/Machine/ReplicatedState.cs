@@ -52,6 +52,8 @@ internal sealed class ReplicatedState(
 
     public required LeaseCheckpoints LeaseCheckpoints { get; init; }
 
+    public LeaseMemory LeaseMemory { get; } = new(lessor);
+
     /// <summary>Whether this member's data has been verified. Unlike the rest, it differs between members.</summary>
     public DataVerification Verification { get; } = new();
 
@@ -197,12 +199,14 @@ internal sealed class ReplicatedState(
     /// <summary>Marks the current state for a snapshot; its segments are flushed later.</summary>
     public MemberSnapshot CaptureState()
     {
-        var head = new MemberState { Applied = Applied, Auth = auth.Keep(), Leases = LeaseCheckpoints.Keep() };
+        var head = new MemberState { Applied = Applied, Auth = auth.Keep() };
         membership.Keep(head);
         head.Alarms.Add(alarms.List(AlarmType.None));
         head.AutomaticAlarms.Add(alarms.ListAutomatic());
         head.IsCopy = Verification.IsCopy;
-        return new MemberSnapshot(head, store.Checkpoint());
+        var snapshot = new MemberSnapshot(head, store.Checkpoint(), LeaseCheckpoints.Keep());
+        LeaseMemory.ReportNext(snapshot);
+        return snapshot;
     }
 
     /// <summary>
@@ -261,7 +265,7 @@ internal sealed class ReplicatedState(
 
         membership.Replace(head);
         CheckVersion();
-        LeaseCheckpoints.Replace(head.Leases, snapshot.Term);
+        LeaseCheckpoints.Replace(state.Times, snapshot.Term);
         AdvanceTo(snapshot.Index, snapshot.Term);
     }
 

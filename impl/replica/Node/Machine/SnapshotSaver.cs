@@ -124,6 +124,7 @@ internal sealed class SnapshotSaver(
     public void Installed(Snapshot snapshot)
     {
         (Latest, _bytes) = (snapshot, snapshot.Length);
+        machine.LeaseMemory.ReportLatest(MemberSnapshot.Of(snapshot));
         if (options.MinSnapshotBytes is { } minBytes)
         {
             _intervalBytes = Math.Min(Math.Max(machine.Store.SizeBytes, minBytes), options.SnapshotAfterBytes);

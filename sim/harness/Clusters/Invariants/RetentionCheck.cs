@@ -73,7 +73,8 @@ internal sealed class RetentionCheck
         ("Membership._members" or "RaftNode._progress" or "PeerLinks._links", { } node) => node.Members.Count,
         ("Senders._named" or "AuthenticatedConnector._invokers", { } node) =>
             node.Members.Count + node.Membership.Removed.Count,
-        ("Lessor._deadlines" or "LeaseCheckpoints._times", _) => _server?.Member.Store.ReadStats().Leases ?? 0,
+        ("Lessor._deadlines" or "Lessor._queue" or "LeaseCheckpoints._times", _) =>
+            _server?.Member.Store.ReadStats().Leases ?? 0,
         ("ReportedHashes._reported", _) => ReportedHashes.MaxCount,
         _ => 0,
     };
@@ -117,6 +118,7 @@ internal sealed class RetentionCheck
     private static IEnumerable? ItemsOf(object? value) => value switch
     {
         IDictionary table => table.Values,
+        IEnumerable rows when value.GetType().Name is "SortedRows`1" or "LeaseTable`1" => rows,
         IEnumerable items when value.GetType() is { IsArray: false, IsValueType: false, Namespace: { } space }
             && space.StartsWith("System.Collections", StringComparison.Ordinal) => items,
         _ => null,

@@ -1,0 +1,31 @@
+using System.Runtime.InteropServices;
+using Vigil.Api.Peers;
+using Vigil.Core;
+
+namespace Vigil.Server.Node.Machine;
+
+/// <summary>The compact form of the <see cref="LeaseTimes"/> in a snapshot.</summary>
+/// <param name="Term">The snapshot's term if that term has had a checkpoint; otherwise 0.</param>
+/// <param name="Times">The leases whose time is known.</param>
+internal sealed record KeptTimes(long Term, RowList<KeptTime> Times)
+{
+    /// <summary>Messages whose concatenation is the <see cref="LeaseTimes"/>. Each is valid until the next.</summary>
+    public IEnumerable<LeaseTimes> Write()
+    {
+        yield return new LeaseTimes { Term = Term };
+        var time = new LeaseTime();
+        var message = new LeaseTimes { Times = { time } };
+        foreach (var kept in Times)
+        {
+            (time.Id, time.Grant, time.Milliseconds, time.Extended) = kept;
+            yield return message;
+        }
+    }
+}
+
+/// <summary>The compact form of a <see cref="LeaseTime"/>.</summary>
+[StructLayout(LayoutKind.Sequential, Pack = 1)]
+internal readonly record struct KeptTime(long Id, long Grant, long Milliseconds, bool IsExtended)
+{
+    public static KeptTime Of(LeaseTime time) => new(time.Id, time.Grant, time.Milliseconds, time.Extended);
+}
