@@ -17,9 +17,9 @@ internal static class StoreLoader
     {
         var metadata = manifest.Metadata;
         var keyspace = new Keyspace(scale, metadata.Revision, metadata.CompactRevision);
-        foreach (var lease in LeaseList.RowsOf(metadata.Leases))
+        foreach (var lease in metadata.Leases)
         {
-            keyspace.Leases.Add(lease);
+            keyspace.Leases.Add(Lease.Of(lease));
         }
 
         keyspace.Leases.Grants = metadata.Grants;

@@ -72,6 +72,8 @@ internal sealed class MemberHeadReader(long length)
         return (_head, store, new LeaseList(_leases), times is null ? null : new KeptTimes(times.Term, _times));
     }
 
+    private static WireFormat.WireType TypeOf(ulong tag) => (WireFormat.WireType)(tag % (1 << TypeBits));
+
     /// <summary>Reads a varint and advances past it; null if it is incomplete.</summary>
     private static ulong? ReadVarint(ReadOnlySpan<byte> bytes, ref int at)
     {
@@ -100,8 +102,7 @@ internal sealed class MemberHeadReader(long length)
     private int ReadField(ReadOnlySpan<byte> bytes)
     {
         var at = 0;
-        if (ReadVarint(bytes, ref at) is not { } tag
-            || ReadLength(WireFormat.GetTagWireType((uint)tag), bytes, ref at) is not { } size)
+        if (ReadVarint(bytes, ref at) is not { } tag || ReadLength(TypeOf(tag), bytes, ref at) is not { } size)
         {
             return 0;
         }
@@ -113,7 +114,7 @@ internal sealed class MemberHeadReader(long length)
         }
 
         // Only a field with a length can be a message.
-        var number = WireFormat.GetTagWireType((uint)tag) == WireFormat.WireType.LengthDelimited ? tag >> TypeBits : 0;
+        var number = TypeOf(tag) == WireFormat.WireType.LengthDelimited ? tag >> TypeBits : 0;
         if (owner is MemberState && number is MemberState.StoreFieldNumber or MemberState.LeasesFieldNumber)
         {
             _inner = (

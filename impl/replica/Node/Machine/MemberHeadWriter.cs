@@ -76,7 +76,7 @@ internal sealed class MemberHeadWriter(MemberState head, Manifest? store, KeptTi
     {
         do
         {
-            buffer.Write([(byte)(value < 0x80 ? value : value | 0x80)]);
+            buffer.Write([(byte)(value < 0x80 ? value : (value & 0x7F) | 0x80)]);
             value >>= 7;
         }
         while (value > 0);
