@@ -163,17 +163,18 @@ internal sealed class Keyspace
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void CountLive(Bytes key) => Live += KeyTotals.Of(key.Length, _scale);
 
-    /// <summary>Counts the keys that were deleted at the compacted revision. Only a later compaction frees them.</summary>
+    /// <summary>Counts the deletes at the compacted revision. Only a later compaction frees their keys.</summary>
     /// <remarks>The first call after a compaction visits the changes of that revision.</remarks>
     public KeyTotals CountCompactedTombstones()
     {
         if (_compactedTombstones.Revision != CompactRevision && CompactRevision >= Log.First)
         {
             _compactedTombstones = (CompactRevision, default);
-            foreach (var (keyId, _) in Log[CompactRevision])
+            foreach (var (keyId, sub) in Log[CompactRevision])
             {
                 var index = Keys.Table[keyId];
-                _compactedTombstones.Keys += index.IsLive ? default : KeyTotals.Of(index.Key.Length, _scale);
+                var isDelete = index[index.Find(new Revision(CompactRevision, sub))].IsTombstone;
+                _compactedTombstones.Keys += isDelete ? KeyTotals.Of(index.Key.Length, _scale) : default;
             }
         }
 
@@ -193,24 +194,31 @@ internal sealed class Keyspace
         }
     }
 
-    /// <summary>Collects the retained changes of up to <paramref name="maxKeys"/> keys.</summary>
-    /// <param name="from">The first key, inclusive.</param>
+    /// <summary>Collects the next retained changes, ordered by key and then by revision.</summary>
+    /// <param name="from">The first key, and the number of its changes that were collected before.</param>
     /// <param name="compacted">The compacted revision at which the collection began. Its history must be held.</param>
     /// <param name="revision">The last revision to include.</param>
-    /// <param name="maxKeys">At least 1.</param>
     /// <param name="entries">The list to append to.</param>
-    /// <returns>The key to continue from; null at the end.</returns>
-    public Bytes? Collect(Bytes from, long compacted, long revision, int maxKeys, List<IndexEntry> entries)
+    /// <returns>The position to continue from; null at the end.</returns>
+    public (Bytes Key, int Skipped)? Collect(
+        (Bytes Key, int Skipped) from, long compacted, long revision, List<IndexEntry> entries)
     {
-        var cursor = Keys.Seek(from);
-        while (cursor.TryNext(out var index))
+        var (cursor, skipped, left) = (Keys.Seek(from.Key), from.Skipped, _scale.CollectedAtOnce);
+        for (; cursor.TryNext(out var index); skipped = 0)
         {
-            if (maxKeys-- == 0)
+            var (first, end) = index.FindRetained(compacted, revision);
+            var count = Math.Clamp(end - first - skipped, 0, left);
+            for (var i = 0; i < count; i++)
             {
-                return index.Key;
+                entries.Add(new IndexEntry(index.Key, index[first + skipped + i]));
             }
 
-            index.CopyTo(entries, compacted, revision);
+            if (left == 0 || first + skipped + count < end)
+            {
+                return (index.Key, skipped + count);
+            }
+
+            left -= Math.Max(1, count);
         }
 
         return null;

@@ -55,9 +55,13 @@ internal readonly record struct StoreFootprint
     private long ManifestBytes =>
         ((long)Segments * ManifestEntryBytes) + ((UnflushedBytes + FileBytes) / EntryBytes / 8) + (Leases * 64);
 
-    /// <summary>The most memory that the deletion of one key adds.</summary>
-    public static long MaxTombstoneMemoryBytes(StoreScale scale) =>
-        TombstoneIndexBytes + EntryBytes + Math.Max(scale.PackedBytes, IndexBuffer.ReferenceBytes);
+    /// <summary>Counts how many keys can be deleted with some memory, whichever keys they are.</summary>
+    public long CountTombstonesWithin(long bytes, StoreScale scale)
+    {
+        const int FixedBytes = TombstoneIndexBytes + EntryBytes;
+        var maxKeyBytes = Math.Max(scale.PackedBytes, IndexBuffer.ReferenceBytes);
+        return Math.Max((bytes - Live.SegmentBytes) / FixedBytes, bytes / (FixedBytes + maxKeyBytes));
+    }
 
     /// <summary>Measures a store. The caller holds the store's lock.</summary>
     public static StoreFootprint Of(Keyspace keyspace)

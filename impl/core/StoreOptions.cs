@@ -66,7 +66,7 @@ public sealed record StoreOptions
     /// <summary>The maximum memory of a watcher's events of one revision; beyond it, it is canceled.</summary>
     internal long RevisionBytesMax
     {
-        get => Math.Max(field, BufferBytesMax);
+        get => Math.Max(Math.Min(field, AnswerBytesMax), BufferBytesMax);
         init;
     } = long.MaxValue;
 

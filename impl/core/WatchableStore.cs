@@ -47,7 +47,7 @@ public sealed class WatchableStore
         _mvcc = survivor ?? new MvccStore(options);
         _registry = new WatchRegistry(_lock, _mvcc, options);
         _delivery = new WatchDelivery(_lock, _mvcc, _registry, options);
-        _snapshots = new SnapshotCollector(_lock, _mvcc, Scale);
+        _snapshots = new SnapshotCollector(_lock, _mvcc);
         Segments = new SegmentMaintenance(_lock, _mvcc, _registry, Pins, Scale);
     }
 
@@ -588,14 +588,11 @@ public sealed class WatchableStore
     public Result<HashResult> Hash(long revision = 0)
     {
         using var pin = Pins.Take();
-        var snapshot = OpenSnapshot(revision);
-        return snapshot.IsOk
-            ? new HashResult(
-                revision > 0 ? CurrentRevision : snapshot.Value.Revision,
-                StoreHash.Of(snapshot.Value),
-                snapshot.Value.CompactRevision,
-                snapshot.Value.Revision)
-            : snapshot.Error;
+        return _snapshots.Read(revision, (snapshot, _) => new HashResult(
+            revision > 0 ? CurrentRevision : snapshot.Revision,
+            StoreHash.Of(snapshot),
+            snapshot.CompactRevision,
+            snapshot.Revision));
     }
 
     /// <inheritdoc cref="SnapshotCollector.Checkpoint"/>

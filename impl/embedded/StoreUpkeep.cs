@@ -70,7 +70,9 @@ internal sealed class StoreUpkeep
     /// <summary>Reserves space until <see cref="Release"/>. Completes at once unless the store is full.</summary>
     /// <exception cref="StoreException">There is no space, even after garbage was freed.</exception>
     public ValueTask ReserveAsync(StoreCommand command, Growth growth, CancellationToken cancellationToken) =>
-        TryReserve(command, growth) ? ValueTask.CompletedTask : RetryAsync(command, growth, cancellationToken);
+        TryReserve(command, growth, isWaiting: false) is null
+            ? ValueTask.CompletedTask
+            : RetryAsync(command, growth, cancellationToken);
 
     /// <summary>Ends a reservation, and applies retention if enough has been written.</summary>
     public void Release(Growth growth)
@@ -102,38 +104,49 @@ internal sealed class StoreUpkeep
         ? _compactor.EvaluateAsync(isStart: false, CancellationToken.None)
         : Task.CompletedTask;
 
-    /// <summary>Reserves memory and disk space. Returns false if freeing garbage may make room.</summary>
-    /// <exception cref="StoreException">There is no room, and freeing garbage can't help or has not helped.</exception>
-    private bool TryReserve(StoreCommand command, Growth growth, bool isLastAttempt = false)
+    /// <summary>Reserves memory and disk space, or returns the cause and the remedy.</summary>
+    private string? TryReserve(StoreCommand command, Growth growth, bool isWaiting)
     {
-        var memory = Member.Budget.TryReserve(command, growth);
-        if (memory is not null && (!memory.IsFull || growth.Items == 0))
+        if (Member.Budget.TryReserve(command, growth, isWaiting) is { } memory)
         {
-            throw new StoreException(StoreError.NoSpace, memory.Message);
+            return memory.IsFull && growth.Items > 0 ? $"{memory.Message} {Remedy}" : memory.Message;
         }
 
-        if ((memory?.Message ?? (growth.Items > 0 ? _disk?.TryReserve(growth) : null)) is not { } shortage)
-        {
-            return true;
-        }
-
-        if (memory is null)
+        if (growth.Items > 0 && _disk?.TryReserve(growth) is { } disk)
         {
             Member.Budget.Release(growth);
+            return $"{disk} {Remedy}";
         }
 
-        return isLastAttempt ? throw new StoreException(StoreError.NoSpace, $"{shortage} {Remedy}") : false;
+        return null;
     }
 
     private async ValueTask RetryAsync(StoreCommand command, Growth growth, CancellationToken cancellationToken)
     {
-        // A shared attempt may have begun before the caller's compaction, so a second attempt follows it.
-        await MakeRoomAsync(cancellationToken);
-        if (!TryReserve(command, growth))
+        if (Member.Budget.TryBeginWait(growth) is { } tooMany)
         {
+            throw new StoreException(StoreError.NoSpace, tooMany.Message);
+        }
+
+        try
+        {
+            await MakeRoomAsync(cancellationToken);
+            if (TryReserve(command, growth, isWaiting: true) is null)
+            {
+                return;
+            }
+
+            // The shared attempt may have begun before the caller's compaction, so a second attempt follows it.
             await Compactor.OvertakeScansAsync(Member, cancellationToken);
             await MakeRoomAsync(cancellationToken);
-            TryReserve(command, growth, isLastAttempt: true);
+            if (TryReserve(command, growth, isWaiting: true) is { } shortage)
+            {
+                throw new StoreException(StoreError.NoSpace, shortage);
+            }
+        }
+        finally
+        {
+            Member.Budget.EndWait(growth);
         }
     }
 

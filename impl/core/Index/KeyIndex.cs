@@ -116,20 +116,11 @@ internal readonly struct KeyIndex(KeyTable table, int id)
         return dropped;
     }
 
-    /// <summary>
-    /// Adds to <paramref name="entries"/> the versions that remain after a compaction at
-    /// <paramref name="compactRevision"/>, even if the others have not been removed yet.
-    /// </summary>
-    /// <param name="entries">The list to append to.</param>
+    /// <summary>Finds the places of the versions that a compaction keeps, even if it hasn't freed the others.</summary>
     /// <param name="compactRevision">0 if nothing was compacted.</param>
     /// <param name="last">The last revision to include.</param>
-    public void CopyTo(List<IndexEntry> entries, long compactRevision, long last = long.MaxValue)
-    {
-        for (int place = KeepFrom(compactRevision), end = FirstAfter(last); place < end; place++)
-        {
-            entries.Add(new IndexEntry(Key, this[place]));
-        }
-    }
+    public (int First, int End) FindRetained(long compactRevision, long last = long.MaxValue) =>
+        (KeepFrom(compactRevision), FirstAfter(last));
 
     /// <summary>The index of the first version above <paramref name="revision"/>.</summary>
     public int FirstAfter(long revision) => CountBefore(History, new Revision(revision, int.MaxValue));

@@ -41,12 +41,18 @@ internal sealed record Manifest(SnapshotMetadata Metadata, IReadOnlyList<Segment
             }
         }
 
-        var entries = new List<IndexEntry>(CountVersions());
-        foreach (var id in loader.Finish())
-        {
-            table[id].CopyTo(entries, Metadata.CompactRevision);
-        }
+        var entries = ListEntries(table, loader.Finish());
+        return StoreSnapshot.Of(Metadata, entries, StoreSnapshot.Measure(entries));
+    }
 
-        return StoreSnapshot.Of(Metadata, entries);
+    private IEnumerable<IndexEntry> ListEntries(KeyTable table, int[] ids)
+    {
+        foreach (var index in ids.Select(id => table[id]))
+        {
+            for (var (place, end) = index.FindRetained(Metadata.CompactRevision); place < end; place++)
+            {
+                yield return new IndexEntry(index.Key, index[place]);
+            }
+        }
     }
 }

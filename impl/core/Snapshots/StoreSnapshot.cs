@@ -31,7 +31,7 @@ public sealed class StoreSnapshot
     internal IEnumerable<Event> Stream { get; }
 
     /// <summary>The versions of <see cref="Stream"/> without their values, if it is read from a store.</summary>
-    internal IReadOnlyList<IndexEntry> Entries
+    internal IEnumerable<IndexEntry> Entries
     {
         get => field ?? throw new InvalidOperationException("The snapshot is not read from a store.");
         private init;
@@ -61,14 +61,17 @@ public sealed class StoreSnapshot
     /// <summary>Creates a snapshot that reads its values when it is enumerated.</summary>
     /// <param name="metadata">The revisions and the leases.</param>
     /// <param name="entries">The retained versions, ordered by key and then by revision.</param>
-    internal static StoreSnapshot Of(SnapshotMetadata metadata, List<IndexEntry> entries) =>
-        new(metadata, Read(entries, metadata.CompactRevision))
-        {
-            Entries = entries,
-            Measured = (entries.Count, entries.Sum(static entry => (long)entry.Key.Length + entry.Version.Length)),
-        };
+    /// <param name="measured">See <see cref="Measured"/>.</param>
+    internal static StoreSnapshot Of(
+        SnapshotMetadata metadata, IEnumerable<IndexEntry> entries, (long Count, long Bytes)? measured = null) =>
+        new(metadata, Read(entries, metadata.CompactRevision)) { Entries = entries, Measured = measured };
 
-    private static IEnumerable<Event> Read(List<IndexEntry> entries, long compacted)
+    /// <summary>Counts versions, and the bytes of their keys and values.</summary>
+    internal static (long Count, long Bytes) Measure(IEnumerable<IndexEntry> entries) => entries.Aggregate(
+        (Count: 0L, Bytes: 0L),
+        static (sum, entry) => (sum.Count + 1, sum.Bytes + entry.Key.Length + entry.Version.Length));
+
+    private static IEnumerable<Event> Read(IEnumerable<IndexEntry> entries, long compacted)
     {
         var reader = new ValueReader();
         KeyValue? before = null;

@@ -24,6 +24,9 @@ internal sealed record MemoryPlan(long HeapBytes)
     /// <summary>The share of the writes in progress. They can also use the free part of the store's share.</summary>
     public long WriteBytes => HeapBytes / 32;
 
+    /// <summary>The memory of a write's call, besides its request. It shrinks only with a simulated heap.</summary>
+    public long CallBytes => Math.Min(1024, SmallRequestBytes);
+
     /// <summary>The most memory of deleted and compacted keys that doesn't count toward the store's share.</summary>
     public long ExemptBytes => HeapBytes / 8;
 
@@ -98,7 +101,7 @@ internal sealed record MemoryPlan(long HeapBytes)
     public StoreOptions Limit(StoreOptions store) => LimitWatches(store) with
     {
         AnswerBytesMax = Math.Min(HeapBytes / 3, int.MaxValue),
-        RevisionBytesMax = Math.Min(HeapBytes / 3, int.MaxValue),
+        RevisionBytesMax = long.MaxValue,
         BatchBytesMax = HeapBytes / 1024,
     };
 

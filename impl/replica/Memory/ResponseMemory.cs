@@ -62,6 +62,29 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext co
         return true;
     }
 
+    /// <summary>Reserves an exact amount of memory. If that fails, call <see cref="WaitAsync"/>.</summary>
+    public bool TryCover(long cost)
+    {
+        _requestedCost += cost;
+        var isCovered = _requestedCost <= Math.Max(_reservedCost, SmallCost);
+        if (IsBusy || isCovered || FindTransport() is not { } transport)
+        {
+            return !IsBusy;
+        }
+
+        // A stream adds many small responses between two flushes.
+        var total = _requestedCost + SmallCost;
+        if (total <= account.Plan.LargeResponseBytes
+            && ShareFor(total).TryReserve(total - _reservedCost, transport) is { } added)
+        {
+            Keep(added, total);
+            return true;
+        }
+
+        IsBusy = true;
+        return false;
+    }
+
     /// <summary>Waits for the memory that was requested. The next calls of <see cref="TryReserve"/> use it.</summary>
     /// <exception cref="RpcException">There are too many requests.</exception>
     /// <exception cref="InsufficientMemoryException">The response doesn't fit even though it is alone.</exception>
@@ -125,28 +148,6 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext co
     /// <remarks>Callers take <see cref="StatusCode.ResourceExhausted"/> to mean that nothing was written.</remarks>
     private static RpcException LostResponse(string cause) =>
         new(new Status(StatusCode.Unknown, WireBinding.OutOfMemoryFor(cause).Detail));
-
-    private bool TryCover(long cost)
-    {
-        _requestedCost += cost;
-        var isCovered = _requestedCost <= Math.Max(_reservedCost, SmallCost);
-        if (IsBusy || isCovered || FindTransport() is not { } transport)
-        {
-            return !IsBusy;
-        }
-
-        // A stream adds many small responses between two flushes.
-        var total = _requestedCost + SmallCost;
-        if (total <= account.Plan.LargeResponseBytes
-            && ShareFor(total).TryReserve(total - _reservedCost, transport) is { } added)
-        {
-            Keep(added, total);
-            return true;
-        }
-
-        IsBusy = true;
-        return false;
-    }
 
     /// <summary>A stalled client must not keep the disk space of compacted values. Any thread may call this.</summary>
     private void AbortIfStalled()

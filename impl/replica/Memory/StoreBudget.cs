@@ -13,9 +13,6 @@ namespace Vigil.Server.Memory;
 /// <param name="hasPeers">Whether the member may send or receive a snapshot, which takes a second index.</param>
 internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPlan plan, bool hasPeers)
 {
-    /// <summary>The memory of a call that waits for its result, besides its request.</summary>
-    private const int CallBytes = 1024;
-
     /// <summary>The further copies of a request: its WAL entry, the WAL's buffer and its values in a segment.</summary>
     private const int RequestCopies = 3;
 
@@ -38,8 +35,11 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
     public long UsedBytes => Measure(store.Segments.Measure());
 
     /// <summary>Reserves the memory of a write until <see cref="Release"/>.</summary>
+    /// <param name="command">The write.</param>
+    /// <param name="growth">Its growth.</param>
+    /// <param name="isWaiting">Whether <see cref="TryBeginWait"/> has already counted its call.</param>
     /// <returns>Null if the memory is reserved.</returns>
-    public MemoryShortage? TryReserve(StoreCommand command, Growth growth)
+    public MemoryShortage? TryReserve(StoreCommand command, Growth growth, bool isWaiting = false)
     {
         if (command is WriteCommand write && CheckDeletes(write.Op) is { } tooLarge)
         {
@@ -52,7 +52,7 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
             _unmeasuredBytes -= added + call + copies;
             if (_unmeasuredBytes < 0)
             {
-                if (FindShortage(added, call, copies) is { } shortage)
+                if (FindShortage(added, call + copies, _pending.Calls - (isWaiting ? call : 0)) is { } shortage)
                 {
                     return shortage;
                 }
@@ -71,6 +71,27 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
         lock (_gate)
         {
             _pending = (_pending.Growth - GrowthBytesOf(growth), _pending.Calls - CallBytesOf(growth));
+        }
+    }
+
+    /// <summary>Counts a write that waits for room until <see cref="EndWait"/>, because it holds its request.</summary>
+    /// <returns>Null if the write may wait.</returns>
+    public MemoryShortage? TryBeginWait(Growth growth)
+    {
+        lock (_gate)
+        {
+            // One write may always wait, because its request is in memory anyway.
+            var shortage = _pending.Calls == 0 ? null : FindShortage(added: 0, CallBytesOf(growth), _pending.Calls);
+            _pending.Calls += shortage is null ? CallBytesOf(growth) : 0;
+            return shortage;
+        }
+    }
+
+    public void EndWait(Growth growth)
+    {
+        lock (_gate)
+        {
+            _pending.Calls -= CallBytesOf(growth);
         }
     }
 
@@ -95,8 +116,8 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
 
         var now = store.Segments.Measure();
         var room = Math.Max(plan.BacklogBytes, (plan.HeapBytes / 8 * 7) - HeldBytes(now));
-        var maxKeys = room / StoreFootprint.MaxTombstoneMemoryBytes(store.Scale);
-        return now.TombstoneMemoryBytes > room && CountRangeDeletes(request) is var keys && keys > maxKeys
+        var maxKeys = now.CountTombstonesWithin(room, store.Scale);
+        return maxKeys < now.Live.Count && CountRangeDeletes(request) is var keys && keys > maxKeys
             ? new MemoryShortage(
                 IsFull: true,
                 $"There is too little memory to delete {keys} keys at once. Delete at most {maxKeys} keys, compact, and"
@@ -116,9 +137,9 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
 
     /// <remarks>A small request is copied at once. A large request first waits for the share of proposals.</remarks>
     private long CallBytesOf(Growth growth) =>
-        CallBytes + growth.RequestBytes + Math.Min(growth.RequestBytes, plan.SmallRequestBytes);
+        plan.CallBytes + growth.RequestBytes + Math.Min(growth.RequestBytes, plan.SmallRequestBytes);
 
-    private MemoryShortage? FindShortage(long added, long call, long copies)
+    private MemoryShortage? FindShortage(long added, long writeBytes, long otherCallBytes)
     {
         var now = store.Segments.Measure();
         var needed = CountAgainst(plan.StoreBytes, Measure(now) + _pending.Growth + added);
@@ -133,12 +154,12 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
         // The WAL entries in memory mirror the unflushed segments.
         var unflushed = store.IsLogged ? 2 * now.SegmentMemoryBytes : 0;
         var room = plan.WriteBytes + Math.Max(0, plan.StoreBytes - needed - unflushed);
-        return _pending.Calls + call + copies <= room ? null : new MemoryShortage(
+        return otherCallBytes + writeBytes <= room ? null : new MemoryShortage(
             IsFull: false,
-            call + copies > room
-                ? $"The request needs {Format(call + copies)} of memory while it is written, and {Format(room)} are"
+            writeBytes > room
+                ? $"The request needs {Format(writeBytes)} of memory while it is written, and {Format(room)} are"
                     + " free. Split it, or give the process more memory."
-                : $"The writes in progress hold {Format(_pending.Calls)} of memory, and may hold {Format(room)}. Wait"
+                : $"The writes in progress hold {Format(otherCallBytes)} of memory, and may hold {Format(room)}. Wait"
                     + " until some of them have completed.");
     }
 

@@ -94,7 +94,7 @@ internal sealed class Compactor(LocalMember member, ICompactionPolicy policy, Ti
     }
 
     /// <summary>Whether a server can afford to keep history for scans. An embedded store has no quota.</summary>
-    private bool HasRoomToWait() => !member.Alarms.IsNoSpace
+    private bool HasRoomToWait() => !member.Alarms.IsNoSpace && member.Budget.UsesAtMost(tenths: 9)
         && (member.Limits.QuotaBytes <= 0 || member.Store.SizeBytes < member.Limits.QuotaBytes / 2);
 
     private long? Decide(TimeSpan now)

@@ -4,6 +4,7 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Server.Mapping;
 using Vigil.Server.Node;
+using Vigil.Server.Memory;
 
 namespace Vigil.Server;
 
@@ -16,6 +17,9 @@ internal sealed class MaintenanceService : Maintenance.MaintenanceBase
         StatusCode.FailedPrecondition,
         "vigil: this member can't confirm with a majority that it has every acknowledged write: save the snapshot from"
         + " another member; if the majority is lost, use vigil snapshot save --consistency s");
+
+    /// <summary>The memory that a snapshot holds for each version until it is sent, in each format.</summary>
+    private const int VersionBytes = 80, EtcdVersionBytes = 256;
 
     private readonly LocalMember _member;
     private readonly ReportedHashes _hashes = new();
@@ -118,6 +122,9 @@ internal sealed class MaintenanceService : Maintenance.MaintenanceBase
             await ConfirmSnapshotAsync(context.CancellationToken);
         }
 
+        var isEtcd = _member.Identity.SendsEtcdSnapshots || HasHeader(context, "vigil-snapshot-format", "etcd");
+        await ReserveSnapshotAsync(isEtcd ? EtcdVersionBytes : VersionBytes, context);
+
         // The users are read first. A user that is added between the two reads may have written keys of the snapshot
         // and is missing from it, which is harmless: keys do not refer to users.
         var auth = _member.Auth.Keep();
@@ -131,7 +138,6 @@ internal sealed class MaintenanceService : Maintenance.MaintenanceBase
 
         using var files = kept;
         using var sha = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        var isEtcd = _member.Identity.SendsEtcdSnapshots || HasHeader(context, "vigil-snapshot-format", "etcd");
         var (remaining, chunks) = isEtcd ? EtcdBackupFormat.Write(snapshot, auth) : BackupFormat.Write(snapshot, auth);
         foreach (var chunk in chunks)
         {
@@ -177,6 +183,17 @@ internal sealed class MaintenanceService : Maintenance.MaintenanceBase
 
     private static bool HasHeader(ServerCallContext context, string key, string value) =>
         context.RequestHeaders.Any(entry => entry.Key == key && entry.Value == value);
+
+    /// <summary>Waits until there is memory for a snapshot. The reservation ends with the call.</summary>
+    private async Task ReserveSnapshotAsync(int versionBytes, ServerCallContext context)
+    {
+        var memory = new ResponseMemory(_member.Memory, context);
+        while (_member.Store.Segments.Measure() is var store
+            && !memory.TryCover((store.Versions * versionBytes) + store.LeaseBytes))
+        {
+            await memory.WaitAsync(context.CancellationToken);
+        }
+    }
 
     /// <summary>Waits until this member has every write that was acknowledged before the call.</summary>
     private async Task ConfirmSnapshotAsync(CancellationToken cancellationToken)

@@ -72,10 +72,18 @@ internal sealed class FullStoreTest
         var valueBytes = _random.OneOf("value bytes", [2000, 300, 0]);
         var writers = _random.OneOf<int>("writers", valueBytes == 0 ? [40] : [1, 8, 40]);
         _world.Log(EmbeddedApp.Name, $"puts values of {valueBytes} bytes, {writers} at a time");
-        while (!(await Task.WhenAll(Enumerable.Range(0, writers).Select(_ => PutAsync()))).Contains(false))
+        while (true)
         {
+            var fits = await Task.WhenAll(Enumerable.Range(0, writers).Select(_ => PutAsync()));
             var indexBytes = App.IsDurable ? IndexBytes : MemoryBytes;
             Require(indexBytes <= _limits.HeapBytes, $"The store needs {indexBytes} bytes of memory.");
+
+            // The writes in progress also take memory, so only a write that is alone shows that the store is full.
+            if (fits.Contains(false) && !await PutAsync())
+            {
+                break;
+            }
+
             await _world.Delay(TimeSpan.FromMilliseconds(1));
         }
 

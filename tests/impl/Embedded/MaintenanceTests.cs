@@ -97,7 +97,7 @@ public sealed class MaintenanceTests : IDisposable
     [Fact]
     public async Task A_store_above_its_memory_limit_rejects_a_delete_that_it_could_not_replay()
     {
-        var engine = StoreEngine.CreateInMemory(new(), RealEnvironment.Instance with { HeapBytes = 100_000 });
+        var engine = StoreEngine.CreateInMemory(new(), RealEnvironment.Instance with { HeapBytes = 250_000 });
         await using var store = new VigilStore(engine);
         for (var i = 0; i < 500; i++)
         {

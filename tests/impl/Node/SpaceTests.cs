@@ -80,19 +80,19 @@ public sealed class SpaceTests
         });
     }
 
-    /// <summary>A ninth of a small budget is for the index; the values of a durable member don't count.</summary>
+    /// <summary>The index must fit twice into 9/16 of the heap. The values of a durable member don't count.</summary>
     [Fact]
     public void The_memory_budget_limits_the_index()
     {
         var stage = new ClusterStage(
             new WorldOptions { Members = 1 },
-            plan => plan with { Limits = plan.Limits with { MemoryBudgetBytes = 270_000 } });
+            plan => plan with { Limits = plan.Limits with { MemoryBudgetBytes = 600_000 } });
         stage.Run(async () =>
         {
-            await FillAsync(stage, 2000);
+            await FillAsync(stage, 1000, keyBytes: 200);
             var store = stage.Leader.Store;
-            Assert.InRange(store?.IndexBytes ?? 0, 27_000, 30_000);
-            Assert.InRange(store?.SizeBytes ?? 0, 270_000, 330_000);
+            Assert.InRange(store?.IndexBytes ?? 0, 100_000, 120_000);
+            Assert.InRange(store?.SizeBytes ?? 0, 250_000, 600_000);
 
             // Each key leaves a tombstone at the compacted revision.
             await stage.FreeAsync("key");
@@ -106,13 +106,13 @@ public sealed class SpaceTests
     }
 
     /// <summary>Puts keys until one is refused.</summary>
-    private static async Task FillAsync(ClusterStage stage, int bytes)
+    private static async Task FillAsync(ClusterStage stage, int bytes, int keyBytes = 0)
     {
         var refusal = await Assert.ThrowsAsync<RpcException>(async () =>
         {
             for (var i = 0; i < 1000; i++)
             {
-                await stage.PutAsync($"key{i}", bytes);
+                await stage.PutAsync($"key{i}".PadRight(keyBytes), bytes);
             }
         });
         Assert.True(EtcdErrors.NoSpace.Is(refusal), refusal.Message);

@@ -68,7 +68,7 @@ internal sealed class QuotaCheck(
     public void OnRoom()
     {
         Observe();
-        if (store.SizeBytes <= quota - (quota / 10))
+        if (IsAtMost(quota - (quota / 10)))
         {
             truth.MayBeDisarmed((Api.AlarmType.Nospace, member));
         }
@@ -76,6 +76,12 @@ internal sealed class QuotaCheck(
 
     /// <summary>Reports the member's current alarms.</summary>
     public void Observe() => truth.Observe(name, index(), alarms.List(Api.AlarmType.None));
+
+    /// <summary>Whether the size is within a limit. The deletes at the compacted revision don't count.</summary>
+    private bool IsAtMost(long maxBytes) => store.SizeBytes <= maxBytes
+        || store.SizeBytes - maxBytes <= store.OpenSnapshot().Value.Entries
+            .Where(entry => entry.Version.IsTombstone && entry.Version.ModRevision == store.CompactRevision)
+            .Sum(static entry => entry.KeptBytes);
 
     /// <summary>The reason why a request must be refused; null when it must be admitted.</summary>
     private Api.EtcdError? Expect(long bytes)
@@ -90,7 +96,7 @@ internal sealed class QuotaCheck(
             return null;
         }
 
-        if (quota == 0 || store.SizeBytes + bytes <= quota)
+        if (quota == 0 || IsAtMost(quota - bytes))
         {
             return Has(Api.AlarmType.Nospace) ? Api.EtcdErrors.NoSpace : null;
         }
