@@ -60,6 +60,9 @@ public sealed record StoreOptions
     /// <summary>The maximum memory of the pairs of one answer, in bytes; larger answers are refused.</summary>
     internal long AnswerBytesMax { get; init; } = long.MaxValue;
 
+    /// <summary>The memory of all streams and watchers, without events, beyond which a watcher is rejected.</summary>
+    internal long WatchersBytesMax { get; init; } = long.MaxValue;
+
     /// <summary>The memory of events from which on no further revision is added to a response, in bytes.</summary>
     internal long BatchBytesMax { get; init; } = long.MaxValue;
 

@@ -636,6 +636,18 @@ public sealed class WatchableStore
         }
     }
 
+    /// <summary>The memory of all streams and watchers, without their buffered events.</summary>
+    internal long WatchersBytes
+    {
+        get
+        {
+            using (_lock.Enter())
+            {
+                return _registry.Memory.UsedBytes;
+            }
+        }
+    }
+
     /// <summary>Closes all streams and rejects new streams, because no more writes will come.</summary>
     internal void CloseStreams()
     {

@@ -135,6 +135,12 @@ internal sealed class StoreWatch : IStoreWatch
         try
         {
             var isRead = stream.TryBorrow(out response);
+            if (response.Kind == WatchResponseKind.Refused)
+            {
+                // The options were checked, so only memory can be the reason.
+                throw new StoreException(StoreError.NoSpace, $"{response.CancelReason}");
+            }
+
             return response.Kind != WatchResponseKind.Canceled || _options.Resync ? isRead
                 : response.CompactRevision > 0
                     ? throw new WatchCompactedException(_options.Range, response.CompactRevision)

@@ -141,6 +141,15 @@ internal sealed class EventBuffer(int maxEvents, int maxBytes, WatchMemoryLimit?
         return taken;
     }
 
+    /// <summary>Frees the capacity that a burst needed, if the buffer is empty.</summary>
+    public void Trim()
+    {
+        if (Count == 0 && _ring.Length > FirstLength)
+        {
+            _ring = [];
+        }
+    }
+
     /// <summary>Removes all events and frees the memory.</summary>
     public void Clear()
     {

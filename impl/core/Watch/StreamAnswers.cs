@@ -15,8 +15,12 @@ namespace Vigil.Core;
 /// </para>
 /// <para>Guarded by the store's lock. Source: the control channel of etcd <c>api/v3rpc/watch.go</c>.</para>
 /// </remarks>
-internal sealed class StreamAnswers
+/// <param name="tally">Counts the memory of the queue.</param>
+internal sealed class StreamAnswers(MemoryTally tally)
 {
+    /// <summary>The largest capacity that an empty queue keeps.</summary>
+    private const int CapacityKept = 4;
+
     private readonly Queue<Answer> _queue = new();
 
     /// <summary>The number of progress requests in the queue, without the deferred ones.</summary>
@@ -56,6 +60,7 @@ internal sealed class StreamAnswers
     /// <param name="start">For a creation, the start revision of the watcher.</param>
     public void Add(WatchResponse answer, long start = 0)
     {
+        MakeRoom();
         _ofWatchers += IsOfWatcher(answer) ? 1 : 0;
         _queue.Enqueue(new Answer(answer, IsPromise: false, start));
     }
@@ -65,6 +70,7 @@ internal sealed class StreamAnswers
     /// </summary>
     public void AddProgress(long revision)
     {
+        MakeRoom();
         _requests++;
         _queue.Enqueue(new Answer(ProgressAt(revision), IsPromise: true));
     }
@@ -178,6 +184,31 @@ internal sealed class StreamAnswers
         _queue.Clear();
         _requests = _skipped = _ofWatchers = _deferred = 0;
         Promised = 0;
+        SetCapacity(0);
+    }
+
+    /// <summary>Frees the capacity that a burst of requests needed, if the queue is empty.</summary>
+    public void Trim()
+    {
+        if (_queue.Count == 0 && _queue.Capacity > CapacityKept)
+        {
+            SetCapacity(0);
+        }
+    }
+
+    private void MakeRoom()
+    {
+        if (_queue.Count == _queue.Capacity)
+        {
+            SetCapacity(Math.Max(1, 2 * _queue.Count));
+        }
+    }
+
+    private void SetCapacity(int capacity)
+    {
+        tally.Add(-MemoryTally.SizeOfArray<Answer>(_queue.Capacity));
+        _queue.TrimExcess(capacity);
+        tally.Add(MemoryTally.SizeOfArray<Answer>(_queue.Capacity));
     }
 
     private static WatchResponse ProgressAt(long revision) =>

@@ -10,6 +10,9 @@ internal sealed class WatchRegistry(StoreLock storeLock, MvccStore mvcc, StoreOp
     /// <summary>The open streams, in the order in which they were opened.</summary>
     public IReadOnlyCollection<WatchStream> Streams => _streams;
 
+    /// <summary>The memory of the streams and watchers themselves.</summary>
+    public WatcherMemory Memory { get; } = new(limits.WatchersBytesMax);
+
     /// <summary>The number of watchers in all streams.</summary>
     public int WatcherCount { get; private set; }
 
@@ -36,7 +39,7 @@ internal sealed class WatchRegistry(StoreLock storeLock, MvccStore mvcc, StoreOp
     public long? CreateWatcher(WatchStream stream, WatchOptions options)
     {
         ObjectDisposedException.ThrowIf(stream.IsClosed, stream);
-        var refusal = GetRejectionReason(stream, options);
+        var refusal = GetRejectionReason(stream, options) ?? (Memory.HasRoomFor(options) ? null : Memory.Rejection);
         long? id = refusal is null ? Register(stream, options) : null;
         if (refusal is not null)
         {
@@ -145,6 +148,7 @@ internal sealed class WatchRegistry(StoreLock storeLock, MvccStore mvcc, StoreOp
     {
         watcher.Stream.Forget(watcher);
         WatcherCount--;
+        Memory.CountWatcher(watcher.Options, -1);
     }
 
     /// <summary>
@@ -224,6 +228,7 @@ internal sealed class WatchRegistry(StoreLock storeLock, MvccStore mvcc, StoreOp
         stream.LatestStart = Math.Max(stream.LatestStart, start);
         WatcherCount++;
         stream.WatchersPeak = Math.Max(stream.WatchersPeak, stream.Watchers.Count);
+        Memory.CountWatcher(options, 1);
         if (start < compacted)
         {
             // Compacted already. For watchers that fall below a later compaction, see WatchDelivery.

@@ -22,6 +22,11 @@ namespace Vigil.Core;
 /// </remarks>
 public sealed class WatchStream : IDisposable
 {
+    private const int FirstBatchLength = 4;
+
+    /// <summary>The unread responses that a stream may have even if the watches have no memory left.</summary>
+    private const int FewUnread = 16;
+
     private readonly StoreLock _lock;
     private readonly WatchRegistry _registry;
     private readonly WatchDelivery _delivery;
@@ -37,7 +42,7 @@ public sealed class WatchStream : IDisposable
 
     /// <summary>The first revision that one of them may have to deliver.</summary>
     private long _waitingFrom = long.MaxValue;
-    private Event[] _batch = new Event[4];
+    private Event[] _batch = new Event[FirstBatchLength];
 
     /// <summary>The number of events in the last response.</summary>
     private int _batched;
@@ -56,6 +61,8 @@ public sealed class WatchStream : IDisposable
         _delivery = delivery;
         Number = number;
         MaxWatchers = maxWatchers;
+        Answers = new StreamAnswers(registry.Memory.Tally);
+        registry.Memory.CountStream(1);
     }
 
     /// <summary>Creates a watcher on this stream.</summary>
@@ -157,6 +164,15 @@ public sealed class WatchStream : IDisposable
         }
     }
 
+    /// <summary>Whether the unread responses exceed a number, or take memory that the watches don't have.</summary>
+    internal bool IsOverrun(int maxUnread)
+    {
+        using (_lock.Enter())
+        {
+            return Answers.Unread > maxUnread || (Answers.Unread > FewUnread && _registry.Memory.IsOverdrawn);
+        }
+    }
+
     /// <summary>Gets the number of pending responses other than events. This property is obsolete.</summary>
     /// <remarks>The number excludes one creation response and one progress response for each watcher.</remarks>
     [Obsolete("Count the responses that were read instead.")]
@@ -218,6 +234,7 @@ public sealed class WatchStream : IDisposable
             {
                 isRead = _delivery.Read(this, out response);
                 hasWork = HasWork;
+                ReleaseSpares(isRead);
             }
 
             Unread.Read();
@@ -232,6 +249,22 @@ public sealed class WatchStream : IDisposable
         finally
         {
             Unread.Clear();
+        }
+    }
+
+    /// <summary>Keeps an idle stream from holding its last events, and the arrays that a burst needed.</summary>
+    private void ReleaseSpares(bool isBatchInUse)
+    {
+        Answers.Trim();
+        if (isBatchInUse)
+        {
+            return;
+        }
+
+        ReturnBorrowed();
+        if (_batch.Length > FirstBatchLength && !_registry.Memory.KeepsSpares)
+        {
+            _batch = new Event[FirstBatchLength];
         }
     }
 
@@ -322,7 +355,7 @@ public sealed class WatchStream : IDisposable
     internal SortedDictionary<long, Watcher> Watchers { get; } = [];
 
     /// <summary>The pending responses other than events.</summary>
-    internal StreamAnswers Answers { get; } = new();
+    internal StreamAnswers Answers { get; }
 
     /// <summary>The maximum number of watchers at a time.</summary>
     internal int MaxWatchers { get; }
@@ -445,7 +478,7 @@ public sealed class WatchStream : IDisposable
         // Release the events of the last response, and the memory that one large revision needed.
         if (_batch.Length > maxEvents)
         {
-            _batch = new Event[4];
+            _batch = new Event[FirstBatchLength];
         }
         else
         {
@@ -455,6 +488,11 @@ public sealed class WatchStream : IDisposable
         var maxRevision = Answers.Promised > 0 ? Answers.Promised : long.MaxValue;
         var taken = watcher.Buffer.Drain(ref _batch, maxEvents, Math.Min(maxRevision, lastRevision));
         Invariant.Holds(taken > 0, "The watcher's buffer returned no events.");
+        if (!_registry.Memory.KeepsSpares)
+        {
+            watcher.Buffer.Trim();
+        }
+
         _batched = taken;
         return _batch.AsMemory(0, taken);
     }
@@ -465,8 +503,10 @@ public sealed class WatchStream : IDisposable
         {
             watcher.Buffer.Clear();
             AllBehind.Remove(watcher);
+            _registry.Memory.CountWatcher(watcher.Options, -1);
         }
 
+        _registry.Memory.CountStream(-1);
         Watchers.Clear();
         Answers.Clear();
         _ready.Clear();

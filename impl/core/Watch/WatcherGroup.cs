@@ -120,6 +120,7 @@ internal sealed class WatcherSet(int tableFrom)
         if (_items.Count > 2 * tableFrom && Count < _items.Count / 2)
         {
             _items.RemoveAll(item => item is null);
+            _items.TrimExcess();
             _places = null;
         }
 

@@ -1,6 +1,8 @@
 using Grpc.Core;
 using Vigil.Api;
+using Vigil.Client;
 using Vigil.Core;
+using Vigil.Server.Mapping;
 
 namespace Vigil.Embedded.Remote;
 
@@ -36,6 +38,12 @@ internal static class RemoteErrors
             {
                 return new StoreException(error);
             }
+        }
+
+        if (failure is WatchCanceledException
+            && reason.Contains(WireBinding.OutOfMemory.Detail, StringComparison.Ordinal))
+        {
+            return new StoreException(StoreError.NoSpace, reason);
         }
 
         // A canceled watch has the error at the end of a longer text.

@@ -32,7 +32,9 @@ internal static class AuthChanges
             AuthChange.ChangeOneofCase.RoleRevokePermission => Revoke(state, change.RoleRevokePermission),
             _ => throw Invariant.Unreachable("The change of users or roles is of an unknown kind."),
         };
-        state = outcome.Next ?? state;
+        state = outcome.Next is { } next && !ReferenceEquals(next, state)
+            ? AuthSize.Measure(state, change, next)
+            : state;
         return outcome.Refusal;
     }
 

@@ -21,7 +21,7 @@ internal static class AuthSnapshots
         return kept;
     }
 
-    public static AuthState Read(AuthSnapshot kept) => new()
+    public static AuthState Read(AuthSnapshot kept) => AuthSize.Measure(new AuthState
     {
         IsEnabled = kept.Enabled,
         Revision = kept.Revision,
@@ -30,7 +30,7 @@ internal static class AuthSnapshots
             user.User.Name.ToStringUtf8(), Read(user)))),
         Roles = AuthState.Initial.Roles.SetItems(kept.Roles.Select(role => KeyValuePair.Create(
             role.Name.ToStringUtf8(), Read(role)))),
-    };
+    });
 
     private static KeptUser Write(AuthUser user)
     {

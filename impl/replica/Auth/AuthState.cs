@@ -20,6 +20,9 @@ internal sealed record AuthState
     /// <summary>The auth revision at which authentication was last enabled; older credentials are invalid.</summary>
     public long EnabledSince { get; init; }
 
+    /// <summary>The memory of the users and roles, which <see cref="AuthSize"/> measures.</summary>
+    public long SizeBytes { get; init; }
+
     /// <summary>The users by name.</summary>
     public ImmutableSortedDictionary<string, AuthUser> Users { get; init; } =
         ImmutableSortedDictionary.Create<string, AuthUser>(StringComparer.Ordinal);

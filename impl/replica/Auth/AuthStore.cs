@@ -10,7 +10,7 @@ namespace Vigil.Server.Auth;
 /// same users on every member.
 /// </summary>
 /// <remarks>Changed only in the order of the log; may be read from any thread.</remarks>
-internal sealed class AuthStore(TimeProvider time, TimeSpan tokenTtl)
+internal sealed class AuthStore(TimeProvider time, TimeSpan tokenTtl, long maxTokenBytes = long.MaxValue)
 {
     /// <summary>Called after each change, before the next entry is applied. Guarded by itself.</summary>
     private readonly HashSet<Action> _subscribers = [];
@@ -27,7 +27,7 @@ internal sealed class AuthStore(TimeProvider time, TimeSpan tokenTtl)
     public bool IsBehind => _isBehind;
 
     /// <summary>The tokens of logged-in users.</summary>
-    public SimpleTokens Tokens { get; } = new(time, tokenTtl);
+    public SimpleTokens Tokens { get; } = new(time, tokenTtl, maxTokenBytes);
 
     /// <summary>Checks permissions against the current state.</summary>
     /// <param name="who">The user; null if unauthenticated.</param>

@@ -8,14 +8,19 @@ namespace Vigil.Server.Auth;
 /// </remarks>
 /// <param name="time">The clock; only monotonic time matters.</param>
 /// <param name="ttl">The time after which an unused token expires.</param>
-internal sealed class SimpleTokens(TimeProvider time, TimeSpan ttl)
+/// <param name="maxBytes">The memory beyond which the tokens that were unused for longest expire early.</param>
+internal sealed class SimpleTokens(TimeProvider time, TimeSpan ttl, long maxBytes = long.MaxValue)
 {
+    /// <summary>A token's node, its <see cref="AuthInfo"/>, and its entry in a half-full dictionary.</summary>
+    private const int TokenBytes = 64 + 32 + 56;
+
     /// <summary>Guards the other fields.</summary>
     private readonly object _gate = new();
     private readonly Dictionary<string, LinkedListNode<Token>> _byText = new(StringComparer.Ordinal);
 
     /// <summary>The tokens in the order of their last use, so that the first one expires first.</summary>
     private readonly LinkedList<Token> _byUse = new();
+    private long _usedBytes;
 
     /// <summary>The number of tokens, with expired ones that the next login removes.</summary>
     public int Count
@@ -62,11 +67,21 @@ internal sealed class SimpleTokens(TimeProvider time, TimeSpan ttl)
             }
 
             _byText.Add(text, _byUse.AddLast(new Token(text, who, time.GetTimestamp())));
+            _usedBytes += SizeOf(text, who);
+
+            // Clients log in again when their token has expired. Rejecting the login would lock everyone out.
+            while (_usedBytes > maxBytes && _byUse is { Count: > 1, First: { } unused })
+            {
+                Remove(unused);
+            }
         }
     }
 
+    private static long SizeOf(string text, AuthInfo who) => TokenBytes + AuthSize.Of(text) + AuthSize.Of(who.User);
+
     private void Remove(LinkedListNode<Token> token)
     {
+        _usedBytes -= SizeOf(token.Value.Text, token.Value.Who);
         _byText.Remove(token.Value.Text);
         _byUse.Remove(token);
     }

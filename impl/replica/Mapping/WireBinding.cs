@@ -59,6 +59,7 @@ internal static class WireBinding
         where TResponse : class
     {
         var plain = method.RequestMarshaller;
+        var shape = RequestShape.Of(typeof(TRequest));
         var request = Marshallers.Create(plain.ContextualSerializer, Read);
         var response = Marshallers.Create(Write, method.ResponseMarshaller.ContextualDeserializer);
         return new Method<TRequest, TResponse>(method.Type, method.ServiceName, method.Name, request, response);
@@ -73,6 +74,12 @@ internal static class WireBinding
 
         TRequest Read(DeserializationContext context)
         {
+            // The limits of a transaction depend on the member, so its host checks them when it reserves memory.
+            if (context.PayloadLength > shape.MaxElements)
+            {
+                RequestElements.OfProtobuf(context.PayloadAsReadOnlySequence(), shape).Admit(shape.MaxElements);
+            }
+
             try
             {
                 return plain.ContextualDeserializer(context);

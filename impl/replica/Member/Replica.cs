@@ -46,7 +46,7 @@ internal class Replica : IDisposable
         _whenCorrupt = _corrupt.Token;
         var lessor = new Lessor(store, seams.RetentionTime, seams.Entropy);
         var alarms = new Alarms();
-        var auth = new AuthStore(seams.Time, options.TokenTtl);
+        var auth = new AuthStore(seams.Time, options.TokenTtl, seams.Memory.Plan.TokenBytes);
         Peers = log is null ? null : new PeerSide(log, seams, identity, connector => new ClusterNode(
             new NodeParts
             {

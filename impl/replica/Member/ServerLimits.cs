@@ -68,13 +68,19 @@ public sealed record ServerLimits
     /// <summary>
     /// Gets the maximum number of concurrent watch streams. The default is 100,000, and the minimum is 1.
     /// </summary>
-    /// <remarks>The server rejects additional streams with etcd's "too many requests" error.</remarks>
+    /// <remarks>
+    /// The server rejects additional streams with etcd's "too many requests" error. All streams together can also use
+    /// at most 1/32 of the heap.
+    /// </remarks>
     public int WatchStreamsMax { get; init; } = 100_000;
 
     /// <summary>
     /// Gets the maximum number of watches on one stream. The default is 1,000,000, and the minimum is 1.
     /// </summary>
-    /// <remarks>The server rejects additional watches with a response that gives the reason.</remarks>
+    /// <remarks>
+    /// The server rejects additional watches with a response that gives the reason. All watches together can also use
+    /// at most 1/16 of the heap.
+    /// </remarks>
     public int WatchesPerStreamMax { get; init; } = 1_000_000;
 
     /// <summary>

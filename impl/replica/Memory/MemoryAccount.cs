@@ -22,6 +22,7 @@ internal sealed class MemoryAccount
         PeerEntries = new(plan.PeerEntryBytes, time, Report("entries"));
         Responses = new(plan.ResponseBytes, time, Report("responses"), Free);
         LargeResponses = new(plan.LargeResponseBytes, time, Report("responses"), Free);
+        Streams = new(plan.StreamBytes, time, Report("streams"));
         Blocks = new(plan.PooledBytes);
 
         Action<Shortage> Report(string share) => shortage => report?.Invoke(share, shortage);
@@ -47,6 +48,9 @@ internal sealed class MemoryAccount
     public MemoryShare Responses { get; }
 
     public MemoryShare LargeResponses { get; }
+
+    /// <summary>The share of <see cref="StreamMemory"/>. It doesn't borrow, because it might never repay.</summary>
+    public MemoryShare Streams { get; }
 
     public BlockPool Blocks { get; }
 

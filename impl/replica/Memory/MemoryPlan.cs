@@ -51,6 +51,24 @@ internal sealed record MemoryPlan(long HeapBytes)
     public int MaxWaitingRequests =>
         (int)Math.Clamp(Math.Min(HeapBytes / 8, MaxWaitingBytes) / WindowBytes, 1, 2048);
 
+    /// <summary>The most fields and list items in a request. They take up to 1/8 of the heap when parsed.</summary>
+    public long MaxRequestElements => Math.Max(1024, HeapBytes / 2048);
+
+    /// <summary>The share of the watches, apart from their buffered events.</summary>
+    public long WatchBytes => RealHeapBytes / 16;
+
+    /// <summary>The share of the calls that can last forever: streams, observers and lock waiters.</summary>
+    public long StreamBytes => RealHeapBytes / 32;
+
+    /// <summary>The share of the users, the roles and their permissions.</summary>
+    public long UserBytes => RealHeapBytes / 64;
+
+    /// <summary>The share of the simple tokens.</summary>
+    public long TokenBytes => RealHeapBytes / 128;
+
+    /// <summary>The heap for objects of a fixed size, which a simulation can't scale down with its data.</summary>
+    private long RealHeapBytes => Math.Max(HeapBytes, 32 << 20);
+
     /// <summary>The share of the writes that this member has proposed and not applied.</summary>
     public long ProposalBytes => HeapBytes / 64;
 
@@ -103,6 +121,7 @@ internal sealed record MemoryPlan(long HeapBytes)
         AnswerBytesMax = Math.Min(HeapBytes / 3, int.MaxValue),
         RevisionBytesMax = long.MaxValue,
         BatchBytesMax = HeapBytes / 1024,
+        WatchersBytesMax = WatchBytes,
     };
 
     /// <summary>Lowers the limits of a store's watches to what fits.</summary>
@@ -112,5 +131,8 @@ internal sealed record MemoryPlan(long HeapBytes)
         NotifiedBytesMax = HeapBytes / 16,
         BufferBytesMax = (int)Math.Min(store.BufferBytesMax, HeapBytes / 64),
         BuffersBytesMax = Math.Min(store.BuffersBytesMax, HeapBytes / 8),
+
+        // An embedded store needs no shares for requests and streams, but each of its watches has its own stream.
+        WatchersBytesMax = 2 * WatchBytes,
     };
 }

@@ -51,6 +51,7 @@ internal static class ClaimRequests
         SortTarget = RangeRequest.Types.SortTarget.Create,
         SortOrder = RangeRequest.Types.SortOrder.Descend,
         MaxCreateRevision = createRevision - 1,
+        KeysOnly = true,
         Limit = limit,
     };
 

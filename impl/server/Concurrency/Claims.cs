@@ -5,6 +5,7 @@ using Vigil.Core;
 using Vigil.Seams;
 using Vigil.Server.Auth;
 using Vigil.Server.Mapping;
+using Vigil.Server.Memory;
 
 namespace Vigil.Server.Concurrency;
 
@@ -37,6 +38,14 @@ internal sealed class Claims(
     /// <summary>The time between attempts to delete a key while there is no leader.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
+    /// <summary>The memory of a waiting call: its state, its copies of the name, and two copies of a value.</summary>
+    public static long SizeOfCall(ByteString name, int valueBytes) => 4096 + (8L * name.Length) + (2L * valueBytes);
+
+    /// <summary>Reserves the memory of a call that waits for a name.</summary>
+    /// <exception cref="RpcException">The call doesn't fit.</exception>
+    public StreamMemory Reserve(ByteString name, int valueBytes) =>
+        new StreamMemory(member.Memory).Cover(SizeOfCall(name, valueBytes));
+
     /// <summary>Acquires a name; waits until there are no older claims.</summary>
     /// <param name="name">The name of the lock or election.</param>
     /// <param name="lease">The lease that limits the ownership; 0 to grant one.</param>
@@ -47,6 +56,7 @@ internal sealed class Claims(
     public async Task<(Claim Claim, ResponseHeader Header)> OwnAsync(
         ByteString name, long lease, ByteString value, EtcdError lost, ServerCallContext context)
     {
+        using var memory = Reserve(name, value.Length);
         var making = MakeAsync(name, lease, value, new UncancelableCall(context));
         try
         {

@@ -80,6 +80,7 @@ internal sealed class ElectionService(Claims claims) : Election.ElectionBase
         LeaderRequest request, IServerStreamWriter<LeaderResponse> responseStream, ServerCallContext context) =>
         claims.WhileServedAsync<bool>(request.Name, context, async ending =>
         {
+            using var memory = claims.Reserve(request.Name, valueBytes: 0);
             Api.KeyValue? last = null;
             while (true)
             {
@@ -89,11 +90,10 @@ internal sealed class ElectionService(Claims claims) : Election.ElectionBase
                     // After a compaction, the leader may still have the value that was sent last.
                     if (!leader.Equals(last))
                     {
-                        await responseStream.SendAsync(
-                            new LeaderResponse { Header = oldest.Header, Kv = leader }, ending);
+                        await SendAsync(new LeaderResponse { Header = oldest.Header, Kv = leader });
                     }
 
-                    last = await FollowAsync(leader, oldest.Header.Revision + 1, responseStream, ending);
+                    last = await FollowAsync(leader, oldest.Header.Revision + 1, SendAsync, ending);
                 }
                 else
                 {
@@ -101,11 +101,17 @@ internal sealed class ElectionService(Claims claims) : Election.ElectionBase
                     await changes.NextAsync(ending);
                 }
             }
+
+            Task SendAsync(LeaderResponse response)
+            {
+                memory.Cover(Claims.SizeOfCall(request.Name, response.Kv.CalculateSize()));
+                return responseStream.SendAsync(response, ending);
+            }
         });
 
     /// <summary>Sends the values of one leader until it resigns or they are compacted; returns the last.</summary>
     private async Task<Api.KeyValue> FollowAsync(
-        Api.KeyValue leader, long revision, IServerStreamWriter<LeaderResponse> responses, CancellationToken ending)
+        Api.KeyValue leader, long revision, Func<LeaderResponse, Task> send, CancellationToken ending)
     {
         using var changes = claims.Watch(revision, KeyRange.Exact(leader.Key.ToStore()));
         while (await changes.NextAsync(ending) is { } next)
@@ -118,7 +124,7 @@ internal sealed class ElectionService(Claims claims) : Election.ElectionBase
                 }
 
                 leader = change.Kv;
-                await responses.SendAsync(new LeaderResponse { Header = next.Header, Kv = leader }, ending);
+                await send(new LeaderResponse { Header = next.Header, Kv = leader });
             }
         }
 

@@ -1,3 +1,4 @@
+using Grpc.Core;
 using Vigil.Core;
 using Vigil.Server.Mapping;
 
@@ -25,12 +26,18 @@ internal sealed class KeyChanges : IDisposable
     /// <summary>Waits for the next changes.</summary>
     /// <returns>Null if changes were lost by a compaction, so that the keys have to be read again.</returns>
     /// <exception cref="OperationCanceledException">The token was cancelled first.</exception>
+    /// <exception cref="RpcException">The watches don't fit into the member's memory.</exception>
     public async Task<Api.WatchResponse?> NextAsync(CancellationToken cancellationToken)
     {
         while (await _stream.WaitToReadAsync(cancellationToken))
         {
             while (_stream.TryBorrow(out var response))
             {
+                if (response.Kind == WatchResponseKind.Refused)
+                {
+                    throw new RpcException(new Status(StatusCode.ResourceExhausted, $"{response.CancelReason}"));
+                }
+
                 if (response.Kind != WatchResponseKind.Created)
                 {
                     return response.Kind == WatchResponseKind.Events ? response.ToWire(_member) : null;

@@ -79,6 +79,7 @@ public static class VigilServices
         services.AddSingleton(static _ => new MemoryPlan(MemoryTrouble.Available));
         services.AddOptions<KestrelServerOptions>().PostConfigure<MemoryAccount>(SetWindows);
         services.AddSingleton(CreateMemoryAccount);
+        services.AddSingleton<EarlyLogin>();
         services.AddSingleton<MeteredCalls>();
         services.AddSingleton<OpenStreams>();
         services.AddHostedService(provider => provider.GetRequiredService<OpenStreams>());

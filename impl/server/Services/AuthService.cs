@@ -11,6 +11,9 @@ namespace Vigil.Server;
 [BindServiceMethod(typeof(WireBinding), nameof(WireBinding.Bind))]
 internal sealed class AuthService(LocalMember member, Passwords passwords, ITokenProvider tokens) : Api.Auth.AuthBase
 {
+    /// <summary>The memory that the changes in progress add.</summary>
+    private long _pendingBytes;
+
     /// <inheritdoc/>
     public override async Task<AuthEnableResponse> AuthEnable(AuthEnableRequest request, ServerCallContext context)
     {
@@ -233,11 +236,30 @@ internal sealed class AuthService(LocalMember member, Passwords passwords, IToke
 
     private async ValueTask ChangeAsync(AuthChange change, ServerCallContext context)
     {
-        if (await member.Authenticator.FindAsync(context) is { } who)
+        var who = await member.Authenticator.FindAsync(context);
+        if (who is not null)
         {
             (change.User, change.Revision) = (who.User, who.Revision);
         }
 
-        await member.Cluster.ChangeAuthAsync(change, context.CancellationToken);
+        // The limit depends on the member, so it applies only before the change is proposed.
+        var (state, maxBytes) = (member.Auth.State, member.Memory.Plan.UserBytes);
+        var growth = new AuthCheck(state, who, store: null).Admin() is null ? AuthSize.GrowthOf(state, change) : 0;
+        var pendingBytes = Interlocked.Add(ref _pendingBytes, growth);
+        try
+        {
+            if (growth > 0 && state.SizeBytes + pendingBytes > maxBytes)
+            {
+                throw new RpcException(WireBinding.OutOfMemoryFor(
+                    $"the change needs {growth} bytes, and the limit is {maxBytes} bytes for all users, roles and"
+                    + " permissions; delete some of them, or give the members more memory"));
+            }
+
+            await member.Cluster.ChangeAuthAsync(change, context.CancellationToken);
+        }
+        finally
+        {
+            Interlocked.Add(ref _pendingBytes, -growth);
+        }
     }
 }

@@ -70,7 +70,7 @@ internal sealed class LeaseService : Api.Lease.LeaseBase
         try
         {
             await using var batches =
-                new RequestBatches<LeaseKeepAliveRequest>(requestStream, MaxRenewalsAtOnce, ending.Token);
+                new RequestBatches(requestStream, MaxRenewalsAtOnce, ending.Token);
             while (await batches.ReadAsync() is [_, ..] batch)
             {
                 await RenewAsync(batch, responseStream, context, ending.Token);
@@ -140,23 +140,23 @@ internal sealed class LeaseService : Api.Lease.LeaseBase
 
     /// <summary>Renews leases and responds in order, up to the first lease that the caller may not renew.</summary>
     private async Task RenewAsync(
-        List<LeaseKeepAliveRequest> requests,
+        List<long> requested,
         IServerStreamWriter<LeaseKeepAliveResponse> responses,
         ServerCallContext context,
         CancellationToken ending)
     {
         var may = _member.Auth.Check(await _member.Authenticator.FindAsync(context), _member.Store);
-        var ids = new List<long>(requests.Count);
+        var ids = new List<long>(requested.Count);
         EtcdError? rejection = null;
-        foreach (var request in requests)
+        foreach (var id in requested)
         {
-            rejection = may.Known() ?? may.Lease(request.ID);
+            rejection = may.Known() ?? may.Lease(id);
             if (rejection is not null)
             {
                 break;
             }
 
-            ids.Add(request.ID);
+            ids.Add(id);
         }
 
         // The header is read first, so that the leases existed at its revision.

@@ -1,13 +1,15 @@
 using Grpc.Core;
+using Vigil.Api;
 
 namespace Vigil.Server;
 
-/// <summary>Reads all requests of a stream that have already arrived as one batch. Not thread-safe.</summary>
+/// <summary>Reads all renewals of a stream that have already arrived as one batch. Not thread-safe.</summary>
+/// <remarks>A batch has only the lease IDs, because unknown fields can make a request large.</remarks>
 /// <param name="requests">The stream. Its transport buffers the requests that arrive while a batch is served.</param>
 /// <param name="maxCount">The maximum number of requests in a batch.</param>
 /// <param name="ending">Ends the stream.</param>
-internal sealed class RequestBatches<T>(IAsyncStreamReader<T> requests, int maxCount, CancellationToken ending)
-    : IAsyncDisposable
+internal sealed class RequestBatches(
+    IAsyncStreamReader<LeaseKeepAliveRequest> requests, int maxCount, CancellationToken ending) : IAsyncDisposable
 {
     private readonly CancellationTokenSource _reading = CancellationTokenSource.CreateLinkedTokenSource(ending);
 
@@ -16,13 +18,13 @@ internal sealed class RequestBatches<T>(IAsyncStreamReader<T> requests, int maxC
 
     /// <summary>Waits for at least one request. A read error is thrown after the requests that precede it.</summary>
     /// <returns>An empty list at the end of the stream.</returns>
-    public async Task<List<T>> ReadAsync()
+    public async Task<List<long>> ReadAsync()
     {
-        var batch = new List<T>();
+        var batch = new List<long>();
         _next ??= MoveNextAsync();
         while ((batch.Count == 0 || _next.IsCompletedSuccessfully) && batch.Count < maxCount && await _next)
         {
-            batch.Add(requests.Current);
+            batch.Add(requests.Current.ID);
             _next = MoveNextAsync();
         }
 

@@ -83,7 +83,7 @@ internal sealed class WatchSession(
             while (await requests.MoveNext(ending.Token))
             {
                 await ServeAsync(requests.Current);
-                if (stream.UnreadCount > member.Limits.UnreadAnswersMax)
+                if (stream.IsOverrun(member.Limits.UnreadAnswersMax))
                 {
                     IsOverrun = true;
                     ending.Cancel();

@@ -8,7 +8,10 @@ namespace Vigil.Server.Hosting.Gateway;
 /// The metadata contains the header <c>Authorization</c>, also as <c>token</c>, and all headers that start with
 /// <c>Grpc-Metadata-</c>, without that prefix.
 /// </remarks>
-internal sealed class HttpCall(HttpContext http, string method) : ServerCallContext
+/// <param name="http">The request.</param>
+/// <param name="method">The full name of the called method.</param>
+/// <param name="metadata">Replaces that metadata; null to read it from the headers.</param>
+internal sealed class HttpCall(HttpContext http, string method, Metadata? metadata = null) : ServerCallContext
 {
     private const string MetadataPrefix = "Grpc-Metadata-";
 
@@ -22,7 +25,7 @@ internal sealed class HttpCall(HttpContext http, string method) : ServerCallCont
 
     protected override DateTime DeadlineCore => DateTime.MaxValue;
 
-    protected override Metadata RequestHeadersCore { get; } = Read(http.Request.Headers);
+    protected override Metadata RequestHeadersCore { get; } = metadata ?? Read(http.Request.Headers);
 
     protected override CancellationToken CancellationTokenCore => http.RequestAborted;
 

@@ -88,7 +88,7 @@ internal sealed class HttpCalls(CallWatch watch, MeteredCalls metered, AuditInte
         var status = StatusCode.Unknown;
         try
         {
-            await metered.ReceiveJsonAsync(http, transport, method);
+            await metered.AdmitAsync(http, transport, method, isJson: true);
             status = await serve();
         }
         catch (RpcException refusal)

@@ -5,6 +5,7 @@ using System.Text.Json;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using Grpc.Core;
+using Vigil.Server.Mapping;
 
 namespace Vigil.Server.Hosting.Gateway;
 
@@ -19,6 +20,22 @@ internal sealed class JsonRequests(PipeReader body, MessageDescriptor kind, long
         AllowMultipleValues = true,
         MaxDepth = JsonFaults.MaxDepth,
     };
+
+    /// <summary>The longest text of a message: Base64 takes less than twice the space of the binary format.</summary>
+    public static long MaxTextOf(long maxBytes) => 2 * maxBytes;
+
+    /// <summary>Checks the length of a message's text.</summary>
+    /// <exception cref="RpcException">The text is too long.</exception>
+    public static void AdmitText(long length, long maxBytes)
+    {
+        if (length > MaxTextOf(maxBytes))
+        {
+            throw TooLarge(length, maxBytes);
+        }
+    }
+
+    /// <summary>Counts the elements of the first message in a text.</summary>
+    public static RequestElements Count(ReadOnlySequence<byte> text) => RequestElements.OfJson(text, Several);
 
     /// <summary>Reads the next message; null if there is none.</summary>
     /// <param name="isAlone">Whether only one message is expected: then the whole body is read first.</param>
@@ -42,12 +59,7 @@ internal sealed class JsonRequests(PipeReader body, MessageDescriptor kind, long
                     return message;
                 }
 
-                // JSON (Base64) takes at most half as much space again as the binary format.
-                if (text.Length > 2 * maxBytes)
-                {
-                    throw TooLarge(text.Length);
-                }
-
+                AdmitText(text.Length, maxBytes);
                 consumed = text.Start;
             }
             finally
@@ -76,6 +88,11 @@ internal sealed class JsonRequests(PipeReader body, MessageDescriptor kind, long
         if (text.IsEmpty)
         {
             return isEnd;
+        }
+
+        if (text.Length > 2 * RequestShape.FewElements)
+        {
+            Count(text).Admit(RequestShape.Of(kind.ClrType).MaxElements);
         }
 
         try
@@ -113,11 +130,11 @@ internal sealed class JsonRequests(PipeReader body, MessageDescriptor kind, long
         }
 
         var bytes = message.CalculateSize();
-        return bytes <= maxBytes ? message : throw TooLarge(bytes);
+        return bytes <= maxBytes ? message : throw TooLarge(bytes, maxBytes);
     }
 
     private static RpcException Invalid(string why) => new(new Status(StatusCode.InvalidArgument, why));
 
-    private RpcException TooLarge(long bytes) => new(new Status(
+    private static RpcException TooLarge(long bytes, long maxBytes) => new(new Status(
         StatusCode.ResourceExhausted, $"grpc: received message larger than max ({bytes} vs. {maxBytes})"));
 }

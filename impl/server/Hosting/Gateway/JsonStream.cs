@@ -38,6 +38,8 @@ internal sealed class JsonStream<TRequest, TResponse>(HttpContext http, JsonRequ
             return _current is not null;
         }
 
+        // An idle stream must not keep its last request.
+        _current = null;
         _current = (TRequest?)await requests.NextAsync(isAlone: false, cancellationToken);
         return _current is not null;
     }

@@ -1,3 +1,4 @@
+using Grpc.AspNetCore.Server;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -7,10 +8,22 @@ using Vigil.Server.Memory;
 namespace Vigil.Server.Hosting.Transport;
 
 /// <summary>Connects the calls of a host to the member's <see cref="MemoryAccount"/>.</summary>
-internal sealed class MeteredCalls(MemoryAccount memory, IOptions<VigilServerOptions> options)
+internal sealed class MeteredCalls(
+    MemoryAccount memory,
+    IOptions<VigilServerOptions> options,
+    EarlyLogin? login = null,
+    IOptions<GrpcServiceOptions>? grpc = null)
 {
+    /// <summary>The state of an idle long-lived call in Kestrel, in gRPC and in its service.</summary>
+    public const int IdleCallBytes = 16 << 10;
+
     private readonly RequestBodies _bodies =
-        new(memory, (long)options.Value.Limits.RequestBytesMax + ServerLimits.GrpcOverheadBytes);
+        new(memory, (long)options.Value.Limits.RequestBytesMax + ServerLimits.GrpcOverheadBytes)
+        {
+            TxnOpsMax = options.Value.Store.TxnOpsMax,
+            Login = login,
+            Compressions = grpc?.Value.CompressionProviders ?? [],
+        };
 
     /// <summary>Meters the calls of a gRPC endpoint.</summary>
     public RequestDelegate Around(RequestDelegate serve, IMethod method) =>
@@ -19,35 +32,43 @@ internal sealed class MeteredCalls(MemoryAccount memory, IOptions<VigilServerOpt
     /// <summary>Creates the transport of a JSON call.</summary>
     public HttpTransport BeginJson(HttpContext http) => new(http, memory);
 
-    /// <summary>Receives the body of a JSON call that has one request.</summary>
-    /// <exception cref="RpcException">There are too many requests.</exception>
-    public async Task ReceiveJsonAsync(HttpContext http, HttpTransport transport, IMethod method)
+    /// <summary>Reserves the memory of a call, and receives its body if it has one request.</summary>
+    /// <exception cref="RpcException">The call exceeds a limit, or its caller has no login.</exception>
+    public async ValueTask AdmitAsync(HttpContext http, HttpTransport transport, IMethod method, bool isJson)
     {
-        if (HasOneRequest(method))
+        var isLongLived = OpenStreams.IsOf(method.FullName);
+        if (isLongLived)
         {
-            ReleaseIfLongLived(await _bodies.ReceiveJsonAsync(http, transport), transport, method);
+            transport.DisposeWhenSent(new StreamMemory(memory).Cover(IdleCallBytes + SizeOf(http.Request.Headers)));
+        }
+
+        if (method.Type is not (MethodType.Unary or MethodType.ServerStreaming))
+        {
+            _bodies.MeterStream(http, transport);
+            return;
+        }
+
+        var reservation = isJson
+            ? await _bodies.ReceiveJsonAsync(http, transport, method)
+            : await _bodies.ReceiveGrpcAsync(http, transport, method);
+        if (reservation is not null && isLongLived)
+        {
+            // Callers that wait for a lock must not keep the requests of its owner out.
+            reservation.Dispose();
+            transport.BeginResponding();
         }
     }
 
     private static bool IsGrpc(HttpRequest request) =>
         request.ContentType?.StartsWith("application/grpc", StringComparison.OrdinalIgnoreCase) == true;
 
-    private static bool HasOneRequest(IMethod method) => method.Type is MethodType.Unary or MethodType.ServerStreaming;
-
-    /// <summary>Callers that wait for a lock must not keep the requests of its owner out.</summary>
-    private static void ReleaseIfLongLived(IDisposable? reservation, HttpTransport transport, IMethod method)
-    {
-        if (reservation is not null && OpenStreams.IsOf(method.FullName))
-        {
-            reservation.Dispose();
-            transport.BeginResponding();
-        }
-    }
+    private static long SizeOf(IHeaderDictionary headers) =>
+        headers.Sum(static header => sizeof(char) * (header.Key.Length + header.Value.ToString().Length));
 
     private async Task ServeGrpcAsync(HttpContext http, RequestDelegate serve, IMethod method)
     {
         using var transport = new HttpTransport(http, memory);
-        if (HasOneRequest(method) && !await TryReceiveGrpcAsync(http, transport, method))
+        if (!await TryAdmitGrpcAsync(http, transport, method))
         {
             return;
         }
@@ -83,11 +104,11 @@ internal sealed class MeteredCalls(MemoryAccount memory, IOptions<VigilServerOpt
         }
     }
 
-    private async ValueTask<bool> TryReceiveGrpcAsync(HttpContext http, HttpTransport transport, IMethod method)
+    private async ValueTask<bool> TryAdmitGrpcAsync(HttpContext http, HttpTransport transport, IMethod method)
     {
         try
         {
-            ReleaseIfLongLived(await _bodies.ReceiveGrpcAsync(http, transport), transport, method);
+            await AdmitAsync(http, transport, method, isJson: false);
             return true;
         }
         catch (RpcException rejection)
