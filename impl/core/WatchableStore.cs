@@ -636,17 +636,8 @@ public sealed class WatchableStore
         }
     }
 
-    /// <summary>The memory of all streams and watchers, without their buffered events.</summary>
-    internal long WatchersBytes
-    {
-        get
-        {
-            using (_lock.Enter())
-            {
-                return _registry.Memory.UsedBytes;
-            }
-        }
-    }
+    /// <summary>The memory of all streams and watchers, without their events. Read it while no call runs.</summary>
+    internal long WatchersBytes => _registry.Memory.UsedBytes;
 
     /// <summary>Closes all streams and rejects new streams, because no more writes will come.</summary>
     internal void CloseStreams()

@@ -39,7 +39,9 @@ internal sealed class Claims(
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     /// <summary>The memory of a waiting call: its state, its copies of the name, and two copies of a value.</summary>
-    public static long SizeOfCall(ByteString name, int valueBytes) => 4096 + (8L * name.Length) + (2L * valueBytes);
+    /// <remarks>The minimum lets an observer receive a short value without reserving more.</remarks>
+    public static long SizeOfCall(ByteString name, int valueBytes) =>
+        4096 + Math.Max(2048, (8L * name.Length) + (2L * valueBytes));
 
     /// <summary>Reserves the memory of a call that waits for a name.</summary>
     /// <exception cref="RpcException">The call doesn't fit.</exception>

@@ -6,7 +6,7 @@ using Vigil.Server.Hosting.Gateway;
 
 namespace Vigil.Server.Hosting.Transport;
 
-/// <summary>Rejects a large request without a valid login before its body is received. Thread-safe.</summary>
+/// <summary>Rejects a large request without a valid login before its body is received.</summary>
 /// <remarks>The services check every request again, so this check leaves all doubtful cases to them.</remarks>
 internal sealed class EarlyLogin(VigilMember host, IOptions<VigilServerOptions> options)
 {
