@@ -128,7 +128,7 @@ internal sealed class StoreWatch : IStoreWatch
         }
     }
 
-    /// <summary>Takes one step. The store cancels the watch for a compaction, or for a revision that is too large.</summary>
+    /// <summary>Takes one step. A compaction or a revision that is too large cancels the watch.</summary>
     private bool TryBorrow(WatchStream stream, out WatchResponse response, CancellationToken cancellationToken)
     {
         _engine.ThrowIfEnded(cancellationToken);

@@ -1,6 +1,6 @@
 namespace Vigil.Core;
 
-/// <summary>The index of a segment in memory. It refers to the long keys of the store instead of copying them.</summary>
+/// <summary>The index of a segment in memory. It refers to the store's long keys instead of copying them.</summary>
 /// <remarks>One thread appends at a time. Any thread may read once the appending has ended.</remarks>
 /// <param name="chunkBytes">The size of a chunk in bytes; at least 1.</param>
 internal sealed class IndexBuffer(int chunkBytes)

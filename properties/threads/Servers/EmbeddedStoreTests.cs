@@ -4,7 +4,9 @@ using Vigil.Core;
 using Vigil.Embedded;
 using Vigil.Properties.Threads.Stores;
 using Vigil.Seams.Hosting;
+using Vigil.Server.Memory;
 using Vigil.Server.Node;
+using Vigil.Storage;
 using Vigil.Tests.Support;
 using static Vigil.Properties.Threads.Inputs;
 
@@ -18,6 +20,8 @@ public sealed class EmbeddedStoreTests
     private const long Lease = 2;
 
     private static readonly VigilStoreOptions Options = new() { Limits = SmallStore.Options };
+
+    private static readonly Growth LargeWrite = new(Items: 1, KeyBytes: 1, ValueBytes: 300 << 20);
 
     [Simulated(Executions = 150)]
     public Task A_store_in_memory_is_linearizable() => Declare(OpenInMemory)
@@ -76,6 +80,14 @@ public sealed class EmbeddedStoreTests
         .Operation(store => store.BackupAsync("unused", new CancellationToken(canceled: true)), "Backup")
         .Finally(store => store.GetStringAsync("a"))
         .WithMaxCalls(before: 0, perThread: 2, after: 0)
+        .CheckAsync();
+
+    /// <summary>The disk has room for one of the writes, but not for two.</summary>
+    [Simulated(Executions = 30)]
+    public Task Reservations_of_disk_space_are_linearizable() => Concurrently.Test(CreateDiskCapacity)
+        .Operation(disk => disk.TryReserve(LargeWrite) is null, "TryReserve")
+        .Operation(disk => disk.Release(LargeWrite))
+        .WithMaxCalls(before: 1, perThread: 2, after: 1)
         .CheckAsync();
 
     [Simulated(Executions = 40)]
@@ -138,6 +150,11 @@ public sealed class EmbeddedStoreTests
         };
         return new VigilStore(StoreEngine.CreateInMemory(Options with { RetainRevisions = 1 }, environment));
     }
+
+    /// <summary>Measuring the disk uses no file.</summary>
+    private static DiskCapacity CreateDiskCapacity() => new(
+        new WatchableStore(),
+        new DiskSpace(disk: null!, atomicWriter: null!, new StorageOptions(), static () => (1 << 30, 1 << 30)));
 
     private static VigilStore CreateWithLease()
     {

@@ -23,7 +23,8 @@ public sealed class LargeAnswerTests
             [], [.. Enumerable.Range(0, Keys).Select(static i => new PutOp($"large/{i}", "v") { PrevKv = true })], []),
     };
 
-    private readonly WatchableStore _store = new(new StoreOptions { AnswerBytesMax = Keys * ValueBytes / 2 });
+    private readonly WatchableStore _store = new(
+        new StoreOptions { AnswerBytesMax = Keys * ValueBytes / 2, RevisionBytesMax = Keys * ValueBytes / 2 });
 
     public LargeAnswerTests()
     {

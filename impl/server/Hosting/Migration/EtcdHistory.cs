@@ -74,7 +74,11 @@ internal sealed class EtcdHistory
         {
             // A compaction may have been scheduled but not finished.
             var first = entries.Count;
-            index.CopyTo(entries, compacted);
+            for (var (place, end) = index.FindRetained(compacted); place < end; place++)
+            {
+                entries.Add(new IndexEntry(index.Key, index[place]));
+            }
+
             if (entries.Count > first && entries[first].Version is { Number: > 1 } oldest
                 && oldest.ModRevision > compacted)
             {
