@@ -20,7 +20,7 @@ public sealed class StateSearchMutantTests
         ["stream-events"] =
         [
             "DropCompactedPrevious", "EventsFirst", "ForgetFutureStart", "ForgetPrevAtCompacted", "LastKeyOfRange",
-            "LeaveInGroup", "MiscountBuffers", "PrevKvIsPresent", "RegisterWithoutHistory",
+            "LeaveInGroup", "MiscountBuffers", "PrevKvIsPresent", "RegisterWithoutHistory", "ReuseEventList",
         ],
         ["stream-eviction"] = ["IgnoreCeiling", "KeepTurn", "LoseGivenUp"],
         ["stream-filters"] =

@@ -13,7 +13,7 @@ namespace Vigil.Server.Memory;
 /// <param name="hasPeers">Whether the member may send or receive a snapshot, which takes a second index.</param>
 internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPlan plan, bool hasPeers)
 {
-    /// <summary>The further copies of a request: its WAL entry, the WAL's buffer and its values in a segment.</summary>
+    /// <summary>The further copies of a logged request: in its WAL entry, the WAL's buffer and a segment.</summary>
     private const int RequestCopies = 3;
 
     /// <summary>The memory that loading an index takes for each version, besides the index.</summary>
@@ -27,6 +27,9 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
 
     /// <summary>The memory that the writes in progress will add to the store, and the memory of their calls.</summary>
     private (long Growth, long Calls) _pending;
+
+    /// <summary>The memory of the calls that wait for room.</summary>
+    private long _waitingBytes;
 
     /// <summary>The bytes that may be admitted before the next measurement.</summary>
     private long _unmeasuredBytes;
@@ -46,13 +49,17 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
             return tooLarge;
         }
 
-        var (added, call, copies) = (GrowthBytesOf(growth), CallBytesOf(growth), RequestCopies * growth.RequestBytes);
+        var (added, call) = (GrowthBytesOf(growth), CallBytesOf(growth));
+        var copies = store.IsLogged ? RequestCopies * growth.RequestBytes : 0;
         lock (_gate)
         {
             _unmeasuredBytes -= added + call + copies;
             if (_unmeasuredBytes < 0)
             {
-                if (FindShortage(added, call + copies, _pending.Calls - (isWaiting ? call : 0)) is { } shortage)
+                // Waiting writes can't take the share of the writes in progress, or they would block smaller ones.
+                var isInShare = _pending.Calls + call + copies <= plan.WriteBytes;
+                var otherCallBytes = isInShare ? 0 : _pending.Calls + _waitingBytes - (isWaiting ? call : 0);
+                if (FindShortage(added, call + copies, otherCallBytes) is { } shortage)
                 {
                     return shortage;
                 }
@@ -81,8 +88,9 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
         lock (_gate)
         {
             // One write may always wait, because its request is in memory anyway.
-            var shortage = _pending.Calls == 0 ? null : FindShortage(added: 0, CallBytesOf(growth), _pending.Calls);
-            _pending.Calls += shortage is null ? CallBytesOf(growth) : 0;
+            var otherCallBytes = _pending.Calls + _waitingBytes;
+            var shortage = otherCallBytes == 0 ? null : FindShortage(added: 0, CallBytesOf(growth), otherCallBytes);
+            _waitingBytes += shortage is null ? CallBytesOf(growth) : 0;
             return shortage;
         }
     }
@@ -91,7 +99,7 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
     {
         lock (_gate)
         {
-            _pending.Calls -= CallBytesOf(growth);
+            _waitingBytes -= CallBytesOf(growth);
         }
     }
 
@@ -152,15 +160,18 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
         }
 
         // The WAL entries in memory mirror the unflushed segments.
-        var unflushed = store.IsLogged ? 2 * now.SegmentMemoryBytes : 0;
+        var unflushed = store.IsLogged ? now.SegmentMemoryBytes + now.UnflushedBytes : 0;
         var room = plan.WriteBytes + Math.Max(0, plan.StoreBytes - needed - unflushed);
-        return otherCallBytes + writeBytes <= room ? null : new MemoryShortage(
+
+        // Several writes take at most half of the free part, because their proposals also borrow free memory.
+        var sharedRoom = (plan.WriteBytes + room) / 2;
+        return otherCallBytes + writeBytes <= (otherCallBytes == 0 ? room : sharedRoom) ? null : new MemoryShortage(
             IsFull: false,
             writeBytes > room
                 ? $"The request needs {Format(writeBytes)} of memory while it is written, and {Format(room)} are"
                     + " free. Split it, or give the process more memory."
-                : $"The writes in progress hold {Format(otherCallBytes)} of memory, and may hold {Format(room)}. Wait"
-                    + " until some of them have completed.");
+                : $"The writes in progress hold {Format(otherCallBytes)} of memory, and may hold {Format(sharedRoom)}."
+                    + " Wait until some of them have completed.");
     }
 
     /// <summary>The part of the used memory that counts against a limit.</summary>

@@ -97,16 +97,16 @@ public sealed class MaintenanceTests : IDisposable
     [Fact]
     public async Task A_store_above_its_memory_limit_rejects_a_delete_that_it_could_not_replay()
     {
-        var engine = StoreEngine.CreateInMemory(new(), RealEnvironment.Instance with { HeapBytes = 250_000 });
+        var engine = StoreEngine.CreateInMemory(new(), RealEnvironment.Instance with { HeapBytes = 400_000 });
         await using var store = new VigilStore(engine);
-        for (var i = 0; i < 500; i++)
+        for (var i = 0; i < 5000; i++)
         {
-            engine.Store.Put(new PutOp($"{i:D3}", ""));
+            engine.Store.Put(new PutOp($"{i:D4}", ""));
         }
 
         var rejection = await Assert.ThrowsAsync<StoreException>(() => store.DeleteAsync(KeyRange.All));
         Assert.Equal(StoreError.NoSpace, rejection.Error);
-        Assert.Equal(100, (await store.DeleteAsync(KeyRange.Prefix("1"))).Deleted);
+        Assert.Equal(100, (await store.DeleteAsync(KeyRange.Prefix("01"))).Deleted);
     }
 
     [Theory]

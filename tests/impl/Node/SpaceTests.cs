@@ -91,7 +91,9 @@ public sealed class SpaceTests
         {
             await FillAsync(stage, 1000, keyBytes: 200);
             var store = stage.Leader.Store;
-            Assert.InRange(store?.IndexBytes ?? 0, 100_000, 120_000);
+
+            // The last write that fits can add a chunk to the index.
+            Assert.InRange(store?.IndexBytes ?? 0, 100_000, 112_500 + (32 << 10));
             Assert.InRange(store?.SizeBytes ?? 0, 250_000, 600_000);
 
             // Each key leaves a tombstone at the compacted revision.
