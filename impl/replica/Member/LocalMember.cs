@@ -4,6 +4,7 @@ using Vigil.Core;
 using Vigil.Seams;
 using Vigil.Server.Auth;
 using Vigil.Server.Memory;
+using Vigil.Server.Node;
 using Vigil.Server.Upkeep;
 
 namespace Vigil.Server;
@@ -171,7 +172,13 @@ internal sealed class LocalMember
         }
 
         var growth = Growth.Of(command, Store);
-        if (Budget.TryReserve(command, growth) is { } shortage)
+        var shortage = Budget.TryReserve(command, growth);
+        if (shortage is { EndsWithFlush: true } && Cluster is ClusterNode node)
+        {
+            shortage = await ReserveAfterFlushAsync(node, command, growth, context.CancellationToken);
+        }
+
+        if (shortage is not null)
         {
             throw Space.Reject(shortage, growth);
         }
@@ -214,6 +221,26 @@ internal sealed class LocalMember
     /// <exception cref="RpcException">The caller lacks the permission.</exception>
     internal async ValueTask AdmitAsync(ServerCallContext context, Func<AuthCheck, EtcdError?> check) =>
         ThrowIfRefused(check(Auth.Check(await Authenticator.FindAsync(context), Store)));
+
+    /// <summary>Makes a client that writes faster than the values are flushed wait, instead of rejecting it.</summary>
+    private async Task<MemoryShortage?> ReserveAfterFlushAsync(
+        ClusterNode node, StoreCommand command, Growth growth, CancellationToken cancellationToken)
+    {
+        if (Budget.TryBeginWait(growth) is { } tooMany)
+        {
+            return tooMany;
+        }
+
+        try
+        {
+            await node.ReclaimAsync(toleratedLogBytes: 0, cancellationToken);
+            return Budget.TryReserve(command, growth, isWaiting: true);
+        }
+        finally
+        {
+            Budget.EndWait(growth);
+        }
+    }
 
     private static void ThrowIfRefused(EtcdError? refusal)
     {

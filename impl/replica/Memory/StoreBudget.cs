@@ -161,17 +161,25 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
 
         // The WAL entries in memory mirror the unflushed segments.
         var unflushed = store.IsLogged ? now.SegmentMemoryBytes + now.UnflushedBytes : 0;
-        var room = plan.WriteBytes + Math.Max(0, plan.StoreBytes - needed - unflushed);
+        var room = RoomBeside(needed + unflushed);
+        if (otherCallBytes + writeBytes <= room)
+        {
+            return null;
+        }
+
+        var message = otherCallBytes == 0
+            ? $"The request needs {Format(writeBytes)} of memory while it is written, and {Format(room)} are free."
+                + " Split it, or give the process more memory."
+            : $"The request needs {Format(writeBytes)} of memory, and other writes hold {Format(otherCallBytes)}."
+                + $" Together they may hold {Format(room)}. Wait until some of them have completed.";
+        return new MemoryShortage(IsFull: false, message)
+        {
+            EndsWithFlush = otherCallBytes + writeBytes <= RoomBeside(needed),
+        };
 
         // Several writes take at most half of the free part, because their proposals also borrow free memory.
-        var sharedRoom = (plan.WriteBytes + room) / 2;
-        return otherCallBytes + writeBytes <= (otherCallBytes == 0 ? room : sharedRoom) ? null : new MemoryShortage(
-            IsFull: false,
-            writeBytes > room
-                ? $"The request needs {Format(writeBytes)} of memory while it is written, and {Format(room)} are"
-                    + " free. Split it, or give the process more memory."
-                : $"The writes in progress hold {Format(otherCallBytes)} of memory, and may hold {Format(sharedRoom)}."
-                    + " Wait until some of them have completed.");
+        long RoomBeside(long usedBytes) =>
+            plan.WriteBytes + (Math.Max(0, plan.StoreBytes - usedBytes) / (otherCallBytes == 0 ? 1 : 2));
     }
 
     /// <summary>The part of the used memory that counts against a limit.</summary>

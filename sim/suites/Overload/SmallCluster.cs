@@ -180,6 +180,7 @@ internal sealed class SmallCluster
             SegmentBytes = real.SegmentBytes / Scale,
             MergedBytes = real.MergedBytes / Scale,
             PieceBytes = real.PieceBytes / Scale,
+            ChunkBytes = real.ChunkBytes / Scale,
         };
         return plan with { Store = plan.Store with { Scale = scaled } };
     }

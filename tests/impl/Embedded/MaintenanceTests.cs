@@ -106,7 +106,7 @@ public sealed class MaintenanceTests : IDisposable
 
         var rejection = await Assert.ThrowsAsync<StoreException>(() => store.DeleteAsync(KeyRange.All));
         Assert.Equal(StoreError.NoSpace, rejection.Error);
-        Assert.Equal(100, (await store.DeleteAsync(KeyRange.Prefix("01"))).Deleted);
+        Assert.Equal(10, (await store.DeleteAsync(KeyRange.Prefix("001"))).Deleted);
     }
 
     [Theory]

@@ -86,15 +86,15 @@ public sealed class SpaceTests
     {
         var stage = new ClusterStage(
             new WorldOptions { Members = 1 },
-            plan => plan with { Limits = plan.Limits with { MemoryBudgetBytes = 600_000 } });
+            plan => plan with { Limits = plan.Limits with { MemoryBudgetBytes = 1_800_000 } });
         stage.Run(async () =>
         {
-            await FillAsync(stage, 1000, keyBytes: 200);
+            await FillAsync(stage, 1000, keyBytes: 600);
             var store = stage.Leader.Store;
 
             // The last write that fits can add a chunk to the index.
-            Assert.InRange(store?.IndexBytes ?? 0, 100_000, 112_500 + (32 << 10));
-            Assert.InRange(store?.SizeBytes ?? 0, 250_000, 600_000);
+            Assert.InRange(store?.IndexBytes ?? 0, 320_000, 337_500 + (32 << 10));
+            Assert.InRange(store?.SizeBytes ?? 0, 675_000, 1_800_000);
 
             // Each key leaves a tombstone at the compacted revision.
             await stage.FreeAsync("key");
