@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Vigil.Core;
 
 /// <summary>The totals of a set of keys.</summary>
@@ -10,9 +12,11 @@ internal readonly record struct KeyTotals(long Count, long Bytes, long SegmentBy
     public long TombstoneBytes => (Count * IndexEntry.OverheadBytes) + Bytes;
 
     /// <summary>The totals of one key.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static KeyTotals Of(int length, StoreScale scale) =>
         new(1, length, scale.HasOwnArray(length) ? IndexBuffer.ReferenceBytes : length);
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static KeyTotals operator +(KeyTotals left, KeyTotals right) =>
         new(left.Count + right.Count, left.Bytes + right.Bytes, left.SegmentBytes + right.SegmentBytes);
 

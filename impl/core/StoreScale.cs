@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Vigil.Core;
 
 /// <summary>
@@ -85,5 +87,6 @@ internal sealed record StoreScale
     public int MergedBytes { get; init; } = 8 << 20;
 
     /// <summary>Whether the index keeps a key of this length in an array of its own.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool HasOwnArray(int keyLength) => keyLength > PackedBytes;
 }
