@@ -50,7 +50,7 @@ internal sealed class FileDiskFile(SafeFileHandle handle, string path, BlockingC
     public ValueTask SyncAsync() => new(syncs.RunFrequentAsync(() =>
     {
         FileDisk.Refused(() => Durable.Sync(handle, path));
-        directory?.Verify();
+        directory?.VerifyFile(path);
     }));
 
     public ValueTask TruncateAsync(long length) => FileDisk.RunAsync(() =>

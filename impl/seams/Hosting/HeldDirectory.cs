@@ -83,6 +83,19 @@ internal sealed class HeldDirectory : IDisposable
         }
     }
 
+    /// <summary>Checks one file that is being written. Its path leads through the directory.</summary>
+    /// <exception cref="DirectoryOwnershipException">See <see cref="Verify"/>.</exception>
+    public void VerifyFile(string path)
+    {
+        lock (_gate)
+        {
+            if (_loss is not null || !_written.TryGetValue(path, out var id) || FileId.At(path) != id)
+            {
+                Verify();
+            }
+        }
+    }
+
     /// <summary>Runs an operation with a path that leads to the directory, wherever it is.</summary>
     public T Access<T>(Func<string, T> operation)
     {
