@@ -7,6 +7,9 @@ namespace Vigil.Storage;
 internal sealed class BatchWriter(StorageScale scale)
 {
     private byte[] _buffer = new byte[64 << 10];
+
+    /// <summary>The last buffer that was small enough to keep, while a larger one is in use.</summary>
+    private byte[]? _kept;
     private int _end = BatchHeader.Bytes;
 
     /// <summary>The number of frames in the batch.</summary>
@@ -58,10 +61,7 @@ internal sealed class BatchWriter(StorageScale scale)
     {
         Frames = 0;
         _end = BatchHeader.Bytes;
-        if (_buffer.Length > scale.KeptBytes)
-        {
-            _buffer = new byte[scale.KeptBytes];
-        }
+        (_buffer, _kept) = (_kept ?? _buffer, null);
     }
 
     private Span<byte> Reserve(int length)
@@ -80,7 +80,9 @@ internal sealed class BatchWriter(StorageScale scale)
             // A large entry must not double the buffer for the padding that follows it.
             var doubled = Math.Min(2L * _buffer.Length, 2L * scale.BatchBytes);
             var padded = (long)length + SegmentHeader.SectorBytes;
-            Array.Resize(ref _buffer, (int)Math.Min(Array.MaxLength, Math.Max(padded, doubled)));
+            var size = (int)Math.Min(Array.MaxLength, Math.Max(padded, doubled));
+            _kept ??= size > scale.KeptBytes ? _buffer : null;
+            Array.Resize(ref _buffer, size);
         }
     }
 }

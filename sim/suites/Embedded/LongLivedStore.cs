@@ -23,7 +23,7 @@ internal sealed class LongLivedStore(
         new WorldOptions { Embedding = embedding, SnapshotAfterBytes = 16 * MachineLimits.Unit, KeepEntries = 20 },
         (law, message) => world.Fail(law.Name, message))
     {
-        Scale = MachineLimits.Scale,
+        IsScaled = true,
         Storage = new() { SegmentBytes = 64 * MachineLimits.Unit, FillBytes = fillBytes },
     };
 

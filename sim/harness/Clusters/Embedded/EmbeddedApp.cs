@@ -35,8 +35,8 @@ internal sealed class EmbeddedApp(Scheduler scheduler, WorldOptions world, Actio
     /// <summary>How far the wall clock of the next process is behind when the process starts.</summary>
     public TimeSpan ClockLag { get; set; }
 
-    /// <summary>The store's thresholds; null for the thresholds of the world.</summary>
-    public StoreScale? Scale { get; init; }
+    /// <summary>Whether the store has the sizes of <see cref="Limits"/>, instead of those of the world.</summary>
+    public bool IsScaled { get; init; }
 
     /// <summary>The sizes of the WAL's files; null for the sizes of the world.</summary>
     public StorageOptions? Storage { get; init; }
@@ -119,7 +119,7 @@ internal sealed class EmbeddedApp(Scheduler scheduler, WorldOptions world, Actio
     private async Task<StoreEngine> OpenAsync(SimProcess process)
     {
         var plan = ClusterPlan.Of(world, mutants: default, Failed, fail);
-        var limits = plan.Store with { Scale = Scale ?? plan.Store.Scale };
+        var limits = plan.Store with { Scale = IsScaled ? Limits.Scale : plan.Store.Scale };
         var options = VigilStoreOptions.Checked(Options with { TimeProvider = process.Clock, Limits = limits });
         var environment = new StoreEnvironment(process.Clock, process, process)
         {

@@ -15,10 +15,11 @@ internal sealed record MachineLimits(long HeapBytes, long DiskBytes)
     /// <summary>Limits that no workload reaches.</summary>
     public static MachineLimits Large { get; } = new(1 << 30, 1 << 30);
 
-    public static StoreScale Scale { get; } = new()
+    /// <summary>The sizes of the store. A chunk must be small against the heap.</summary>
+    public StoreScale Scale => new()
     {
         SegmentBytes = 32 * Unit,
-        ChunkBytes = Unit / 8,
+        ChunkBytes = HeapBytes < Large.HeapBytes ? Unit / 8 : Unit,
         GarbageBytes = Unit,
         MergedBytes = 8 * Unit,
         HistoryChunk = 16,
