@@ -78,8 +78,9 @@ internal sealed class BatchWriter(StorageScale scale)
         if (length > _buffer.Length)
         {
             // A large entry must not double the buffer for the padding that follows it.
-            var doubled = Math.Min(2L * _buffer.Length, 2L * scale.BatchBytes);
             var padded = (long)length + SegmentHeader.SectorBytes;
+            var doubled = Math.Min(
+                2L * _buffer.Length, padded <= scale.KeptBytes ? scale.KeptBytes : 2L * scale.BatchBytes);
             var size = (int)Math.Min(Array.MaxLength, Math.Max(padded, doubled));
             _kept ??= size > scale.KeptBytes ? _buffer : null;
             Array.Resize(ref _buffer, size);

@@ -177,7 +177,7 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
             EndsWithFlush = otherCallBytes + writeBytes <= RoomBeside(needed),
         };
 
-        // Several writes take at most half of the free part. The garbage collector needs room to move them.
+        // Several writes take at most half of the free part. The rest is for the garbage of their copies.
         long RoomBeside(long usedBytes) =>
             plan.WriteBytes + (Math.Max(0, plan.StoreBytes - usedBytes) / (otherCallBytes == 0 ? 1 : 2));
     }
