@@ -10,8 +10,8 @@ namespace Vigil.Properties.Support;
 /// <summary>Runs the cases of a property through <see cref="Vigil.Embedded.VigilStore"/>.</summary>
 internal static class EmbeddedCases
 {
-    /// <summary>Coyote is several times slower, so it schedules a fifth of the cases.</summary>
-    public static Gen<Strategy> Strategies { get; } = Gen.Frequency((4, Case.Vigil), (1, Case.Coyote));
+    /// <summary>Coyote schedules three cases in five.</summary>
+    public static Gen<Strategy> Strategies { get; } = Gen.Frequency((2, Case.Vigil), (3, Case.Coyote));
 
     /// <summary>A crash, a disposal or disk errors, sometimes while the store is being opened.</summary>
     private static Gen<FaultStep> Restart { get; } =

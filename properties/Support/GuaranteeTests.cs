@@ -1,3 +1,4 @@
+using System.Reflection;
 using FsCheck;
 using FsCheck.Fluent;
 using Vigil.Properties.Sequential;
@@ -15,13 +16,16 @@ public abstract class GuaranteeTests
     private static readonly RequiredOptions StepOptions =
         new(typeof(PutStep), typeof(GetStep), typeof(WatchStep), typeof(StreamStep));
 
+    /// <summary>The cases of the property that was created last; null if it has sequential cases.</summary>
+    private Gen<Case>? _cases;
+
     /// <summary>How often each kind of step occurs in the sequential cases.</summary>
     private protected abstract StepWeights Weights { get; }
 
-    [SeededProperty(MaxTest = 140)]
+    [SeededProperty(MaxTest = 800)]
     public Property Under_Coyote() => ForAll(Cases(Case.Coyote, schedules: 3), Holds);
 
-    [SeededProperty(MaxTest = 700)]
+    [SeededProperty(MaxTest = 3_000)]
     [Trait("Category", "Long")]
     public Property In_a_long_search_under_Coyote() => ForAll(Cases(Case.Coyote, schedules: 5), Holds);
 
@@ -32,17 +36,16 @@ public abstract class GuaranteeTests
     public Property On_three_members() => OnThreeMembers(Case.Vigil, schedules: 1);
 
     [SeededProperty(MaxTest = 80)]
-    [Trait("Category", "Long")]
     public Property On_three_members_under_Coyote() => OnThreeMembers(Case.Coyote, schedules: 1);
 
     [SeededProperty(MaxTest = 400)]
     [Trait("Category", "Long")]
     public Property On_three_members_in_a_long_search() => OnThreeMembers(Case.Vigil, schedules: 5);
 
-    [SeededProperty(MaxTest = 120)]
+    [SeededProperty(MaxTest = 240)]
     public Property Embedded_in_memory() => ForAll(Cases(EmbeddedCases.Strategies, schedules: 3).InMemory(), Holds);
 
-    [SeededProperty(MaxTest = 120)]
+    [SeededProperty(MaxTest = 240)]
     public Property Embedded_on_disk() => ForAll(Cases(EmbeddedCases.Strategies, schedules: 3).OnDisk(), Holds);
 
     [SeededProperty(MaxTest = 400)]
@@ -55,6 +58,27 @@ public abstract class GuaranteeTests
     [Trait("Category", "Long")]
     public Property In_large_cases_in_a_long_search() => In_large_cases();
 
+    /// <summary>Generates the cases of the default tests. A sequential case counts as Vigil's.</summary>
+    [Fact]
+    public void Coyote_schedules_at_least_half_of_the_executions()
+    {
+        var executions = new List<(bool IsOfCoyote, bool IsOfCluster)>();
+        foreach (var test in GetType().GetMethods().Where(static test => !test.IsDefined(typeof(TraitAttribute))))
+        {
+            if (test.GetCustomAttribute<SeededPropertyAttribute>() is { MaxTest: var count })
+            {
+                _cases = null;
+                test.Invoke(this, parameters: null);
+                var schedules = _cases?.Sample(count, new Rnd(1), size: 1).SelectMany(static one => Enumerable.Repeat(
+                    (Searches.OfCoyote.Contains(one.Strategy), one.Workload.World.Members > 1), one.Schedules));
+                executions.AddRange(schedules ?? Enumerable.Repeat((false, false), count));
+            }
+        }
+
+        Assert.InRange(executions.Average(static one => one.IsOfCoyote ? 1 : 0), 0.5, 1);
+        Assert.InRange(executions.Where(static one => one.IsOfCluster).Average(one => one.IsOfCoyote ? 1 : 0), 0.5, 1);
+    }
+
     /// <summary>Generates the clients' scripts and the faults of a concurrent case.</summary>
     private protected abstract Workload Generate(ChoiceStream choices);
 
@@ -64,8 +88,9 @@ public abstract class GuaranteeTests
     /// <summary>Checks the executions of a case on a cluster.</summary>
     private protected abstract Property HoldsOnThreeMembers(Executions executions);
 
-    private static Property ForAll(Gen<Case> cases, Func<Executions, Property> holds, RequiredOptions? required = null)
+    private Property ForAll(Gen<Case> cases, Func<Executions, Property> holds, RequiredOptions? required = null)
     {
+        _cases = cases;
         return Prop.ForAll(Arb.From(cases, Case.Shrink), test =>
         {
             required?.Count(test.Workload.Clients.SelectMany(client => client.Steps).SelectMany(WithNestedSteps));

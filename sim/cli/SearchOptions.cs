@@ -56,8 +56,9 @@ internal static class SearchOptions
 
     /// <summary>The description of an option that takes any strategy.</summary>
     public static readonly string Strategies =
-        $"The search strategy: {string.Join(", ", Enum.GetNames<Strategy>())}. The default is Random. "
-        + "Coyote's strategies are not available for a test assembly.";
+        $"The search strategy: {string.Join(", ", Enum.GetNames<Strategy>())}. The default is Random, unless "
+        + "the run command has no option that selects what to simulate. Coyote's strategies are not available for a "
+        + "test assembly.";
 
     public static readonly Option<int> Workers = new("--workers")
     {

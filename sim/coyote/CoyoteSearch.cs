@@ -1,97 +1,72 @@
 using Microsoft.Coyote;
 using Microsoft.Coyote.SystematicTesting;
 using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Schedules;
 using Vigil.Sim.Strategies;
 
 namespace Vigil.Sim.Coyote;
 
-/// <summary>Runs each execution of a search as an iteration of Coyote's testing engine.</summary>
-/// <remarks>All strategies but Q-learning use the loop's workers. No result depends on their number.</remarks>
-internal static class CoyoteSearch
+/// <summary>A search whose executions Coyote schedules.</summary>
+/// <remarks>
+/// Q-learning keeps one scheduler, so it runs one execution at a time. PCT and delay bounding learn only the length of
+/// the longest execution, with the same delay as <see cref="Profiled"/>. No result depends on the number of workers.
+/// </remarks>
+/// <param name="strategy">One of Coyote's strategies.</param>
+/// <param name="estimatedLength">
+/// The number of decisions over which the first execution spreads its priority changes or delays. Without an estimate,
+/// Coyote would make none. Later executions use measured lengths.
+/// </param>
+internal sealed class CoyoteSearch(Strategy strategy, int estimatedLength = CoyoteSearch.TypicalLength) : ISearch
 {
-    /// <summary>The assumed <see cref="CoyoteIteration.Length"/> of a small test.</summary>
+    /// <summary>The assumed <see cref="CoyoteScheduler.Length"/> of a small test.</summary>
     public const int TypicalLength = 100;
 
-    /// <summary>The engine for one of Coyote's strategies; null for any other.</summary>
-    /// <param name="strategy">The strategy.</param>
-    /// <param name="onReport">Receives Coyote's statistics at the end of a search; null for no callback.</param>
-    /// <param name="estimatedLength">
-    /// The number of decisions over which the first iteration spreads its priority changes or delays. Without an
-    /// estimate, Coyote would make none. Later iterations use measured lengths.
-    /// </param>
-    public static SearchEngine? For(
-        Strategy strategy, Action<CoyoteReport>? onReport = null, int estimatedLength = TypicalLength) =>
-        Searches.OfCoyote.Contains(strategy)
-            ? (loop, execute, add) => Run(loop, execute, add, onReport, estimatedLength)
-            : null;
+    private readonly CoyoteScheduler? _learner = strategy == Strategy.CoyoteQLearning ? new(strategy) : null;
+    private readonly TestReport _report = new(Configuration.Create());
 
-    private static void Run(
-        SearchLoop loop,
-        Func<IChooser, int, IExecution> execute,
-        Predicate<IExecution> add,
-        Action<CoyoteReport>? onReport,
-        int estimatedLength)
+    /// <summary>The lengths of executions that have ended, but are not in <see cref="_longest"/> yet.</summary>
+    private readonly Queue<int> _lengths = [];
+
+    private int _begun;
+    private int _learned;
+    private int _longest;
+
+    /// <summary>Coyote's statistics for the executions that have ended.</summary>
+    public CoyoteReport Report => CoyoteReport.Of(_report);
+
+    /// <summary>Returns a function that creates a search; null if the strategy is not one of Coyote's.</summary>
+    public static Func<ISearch>? For(Strategy strategy) =>
+        Searches.OfCoyote.Contains(strategy) ? () => new CoyoteSearch(strategy) : null;
+
+    /// <inheritdoc/>
+    public int EndedBefore(int place) => strategy switch
     {
-        var total = new TestReport(Configuration.Create());
-        var iterations = loop.Strategy == Strategy.CoyoteQLearning
-            ? RunOnOneEngine(loop, execute)
-            : RunOnWorkers(loop, execute, estimatedLength);
-        foreach (var iteration in iterations)
+        Strategy.CoyoteRandom => 0,
+        Strategy.CoyoteQLearning => place,
+        _ => Profiled.KnownBefore(place),
+    };
+
+    /// <inheritdoc/>
+    public IChooser Begin(ulong seed)
+    {
+        for (var known = EndedBefore(_begun++); _learned < known; _learned++)
         {
-            total.Merge(iteration.Report);
-            if (!add(iteration.Execution))
-            {
-                break;
-            }
+            _longest = Math.Max(_longest, _lengths.Dequeue());
         }
 
-        onReport?.Invoke(CoyoteReport.Of(total));
+        // Coyote uses System.Random, whose first numbers are correlated if seeds are consecutive.
+        var coyote = _learner ?? new CoyoteScheduler(strategy);
+        coyote.Begin(RandomWalk.At(~seed, 0, int.MaxValue), _longest > 0 ? _longest : estimatedLength);
+        return new CoyoteChooser(coyote, seed);
     }
 
-    /// <summary>Runs one iteration at a time, so that the strategy can learn from each.</summary>
-    private static IEnumerable<CoyoteIteration> RunOnOneEngine(SearchLoop loop, Func<IChooser, int, IExecution> execute)
+    /// <inheritdoc/>
+    public void End(IChooser chooser, IReadOnlyList<Choice> choices)
     {
-        using var engine = new CoyoteEngine(loop.Strategy);
-        foreach (var place in Enumerable.Range(0, loop.Executions))
+        var ended = (CoyoteChooser)chooser;
+        ended.Coyote.AddTo(_report, ended.Concurrency);
+        if (strategy != Strategy.CoyoteRandom)
         {
-            yield return engine.Run(loop.SeedOf(place), maxLength: 0, chooser => execute(chooser, place));
+            _lengths.Enqueue(ended.Coyote.Length);
         }
-    }
-
-    /// <summary>Runs each iteration on a new engine, and returns the iterations in order.</summary>
-    /// <remarks>
-    /// PCT and delay bounding depend on earlier iterations only through the length of the longest. Workers run ahead
-    /// with the current maximum. When an iteration exceeds it, which happens about ln(n) times in n iterations, the
-    /// later ones are discarded and run again.
-    /// </remarks>
-    private static IEnumerable<CoyoteIteration> RunOnWorkers(
-        SearchLoop loop, Func<IChooser, int, IExecution> execute, int estimatedLength)
-    {
-        var workers = loop.Workers ?? OneWorker.Instance;
-        var done = 0;
-        var longest = 0;
-        while (done < loop.Executions)
-        {
-            foreach (var iteration in RunFrom(done, longest))
-            {
-                yield return iteration;
-                done++;
-                if (iteration.Length > longest)
-                {
-                    longest = iteration.Length;
-                    break;
-                }
-            }
-        }
-
-        IEnumerable<CoyoteIteration> RunFrom(int first, int maxLength) =>
-            workers.InOrder(loop.Executions - first, offset =>
-            {
-                var place = first + offset;
-                using var engine = new CoyoteEngine(loop.Strategy);
-                var length = place == 0 ? estimatedLength : maxLength;
-                return engine.Run(loop.SeedOf(place), length, chooser => execute(chooser, place));
-            });
     }
 }

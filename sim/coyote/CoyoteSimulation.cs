@@ -18,7 +18,7 @@ public static class CoyoteSimulation
     /// <param name="test">The test. It must create all its state each time it is called.</param>
     /// <exception cref="ArgumentException">The strategy is neither the default nor one of Coyote's.</exception>
     public static SimulationResult Search(SimulationOptions options, Func<SimWorld, Task> test) =>
-        Simulation.Search(WithEngine(options), test);
+        Simulation.Search(WithCoyote(options), test);
 
     /// <inheritdoc cref="Simulation.Check(Func{SimWorld, Task}, SimulationOptions?, string)"
     ///     path="/*[not(self::param)]"/>
@@ -33,16 +33,16 @@ public static class CoyoteSimulation
     /// <exception cref="ArgumentException">The strategy is neither the default nor one of Coyote's.</exception>
     public static SimulationResult? Check(
         Func<SimWorld, Task> test, SimulationOptions? options = null, [CallerMemberName] string name = "") =>
-        Simulation.Check(test, WithEngine(options ?? new()), name);
+        Simulation.Check(test, WithCoyote(options ?? new()), name);
 
-    private static SimulationOptions WithEngine(SimulationOptions options)
+    private static SimulationOptions WithCoyote(SimulationOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
         var strategy = options.Strategy == Strategy.Random ? Strategy.CoyoteRandom : options.Strategy;
         return options with
         {
             Strategy = strategy,
-            Engine = CoyoteSearch.For(strategy) ?? throw new ArgumentException(
+            CreateSearch = CoyoteSearch.For(strategy) ?? throw new ArgumentException(
                 $"{options.Strategy} is not one of Coyote's strategies. Use the class Simulation, or set Strategy to "
                 + $"one of: {string.Join(", ", Searches.OfCoyote)}.",
                 nameof(options)),

@@ -57,7 +57,7 @@ internal static class BenchCommand
                 new($"random walk, {count} workers", server, workers),
                 new("Pct3", server with { Strategy = Strategy.Pct3 }),
                 new($"Pct3, {count} workers", server with { Strategy = Strategy.Pct3 }, workers),
-                .. Searches.OfCoyote.Select(by => new Row($"{by}", server with { Strategy = by, Executions = 40 })),
+                .. Searches.OfCoyote.Select(by => new Row($"{by}", server with { Strategy = by })),
             ]);
         var cluster = new SweepOptions { Workload = ClusterWorkload.Create(), Executions = 30 };
         MeasureByTurns(
@@ -65,7 +65,7 @@ internal static class BenchCommand
             [
                 new("3 members, random walk", cluster),
                 new($"3 members, {count} workers", cluster, workers),
-                new("3 members, CoyoteRandom", cluster with { Strategy = Strategy.CoyoteRandom, Executions = 5 }),
+                new("3 members, CoyoteRandom", cluster with { Strategy = Strategy.CoyoteRandom }),
             ]);
         if (checkerOperations > 0)
         {

@@ -7,28 +7,26 @@ namespace Vigil.Sim.Cli.Run;
 /// <summary>The searches that <c>run</c> makes if no option selects one kind of execution.</summary>
 internal static class DefaultMix
 {
-    private static readonly Setup Server = new(SuiteCatalog.Server);
-    private static readonly Setup Reconnects = Server with { Scope = ReconnectGenerator.Scope };
-    private static readonly Setup ThreeMembers = new(SuiteCatalog.Clusters) { Members = [3] };
-
-    /// <summary>The parts after the general sweep of one server, which gets the remaining executions.</summary>
-    private static readonly (Setup Setup, Strategy Strategy, int Percent)[] Parts =
+    /// <summary>What is simulated. The first system also gets the executions that rounding leaves.</summary>
+    private static readonly (Setup Setup, int Percent)[] Systems =
     [
-        (Reconnects, Strategy.Random, 24),
-        (Reconnects, Strategy.CoyoteRandom, 5),
-        (ThreeMembers, Strategy.Random, 1),
+        (new(SuiteCatalog.Server), 70),
+        (new(SuiteCatalog.Server) { Scope = ReconnectGenerator.Scope }, 29),
+        (new(SuiteCatalog.Clusters) { Members = [3] }, 1),
     ];
 
-    /// <summary>Divides the executions, the seeds and the time of a search among the parts.</summary>
+    /// <summary>Who schedules each system. Coyote is first, so rounding never leaves it less than half.</summary>
+    private static readonly (Strategy Strategy, int Percent)[] Strategies =
+        [(Strategy.CoyoteRandom, 45), (Strategy.CoyoteFairPct, 15), (Strategy.Random, 40)];
+
+    /// <summary>Divides the executions, the seeds and the time of a search among the systems and strategies.</summary>
     public static IReadOnlyList<SuiteSearch> Split(SuiteSearch whole)
     {
-        var total = whole.Loop.Executions;
-        var parts = Parts
-            .Select(part => (part.Setup, part.Strategy, Executions: (int)((long)total * part.Percent / 100)))
-            .Where(static part => part.Executions > 0)
+        var parts = Divide(whole.Loop.Executions, Systems)
+            .SelectMany(
+                static system => Divide(system.Executions, Strategies),
+                static (system, by) => (system.Part, by.Part, by.Executions))
             .ToList();
-        parts.Insert(0, (Server, Strategy.Random, total - parts.Sum(static part => part.Executions)));
-
         var searches = new List<SuiteSearch>();
         var seed = whole.Loop.Seed;
         foreach (var (setup, strategy, executions) in parts)
@@ -40,5 +38,13 @@ internal static class DefaultMix
         }
 
         return searches;
+    }
+
+    private static IEnumerable<(T Part, int Executions)> Divide<T>(int total, (T Part, int Percent)[] shares)
+    {
+        var parts = Array.ConvertAll(
+            shares, share => (share.Part, Executions: (int)((long)total * share.Percent / 100)));
+        parts[0].Executions += total - parts.Sum(static part => part.Executions);
+        return parts.Where(static part => part.Executions > 0);
     }
 }

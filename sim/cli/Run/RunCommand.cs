@@ -48,8 +48,8 @@ internal static class RunCommand
             "Runs Vigil's own simulation, or searches a test assembly for race conditions. With an assembly, each test "
             + "runs unmodified under many schedules. Without an assembly, the command simulates Vigil with generated "
             + "clients and faults. By default, 99% of these executions use one in-memory server, without Raft or a "
-            + "disk, and 1% use a cluster of three members. To simulate other parts, use --members, --suite or "
-            + "--guided.")
+            + "disk, and 1% use a cluster of three members. Coyote schedules 60% of each. To simulate other "
+            + "parts, use --members, --suite or --guided.")
         {
             RunTests.Assembly, Executions, SearchOptions.Seconds, SearchOptions.Seed, By, SearchOptions.Workers,
         };

@@ -52,13 +52,16 @@ internal sealed class SearchRun(ParseResult parsed, IReadOnlyList<SuiteSearch> s
         return ExitCodes.Held;
     }
 
-    private static string DescribePart(SuiteSearch search, SearchResult result)
+    private static string DescribeSystem(Setup setup) =>
+        (setup.Members is [var members] ? $"{members} members" : "one server")
+        + (setup.Scope == ReconnectGenerator.Scope ? ", reconnecting watches" : ", all features");
+
+    private static string DescribeShare(string what, IEnumerable<SearchResult> results)
     {
-        var system = search.Setup.Members is [var members] ? $"{members} members" : "one server";
-        var workload = search.Setup.Scope == ReconnectGenerator.Scope ? "reconnecting watches" : "all features";
-        var scheduler = result.Coyote is null ? "Vigil's scheduler" : "Coyote";
+        var all = results.Sum(static result => result.Executions);
+        var ofCoyote = results.Sum(static result => result.Coyote is null ? 0 : result.Executions);
         return string.Create(
-            CultureInfo.InvariantCulture, $"  {result.Executions,7:n0}  {system}, {workload}, under {scheduler}");
+            CultureInfo.InvariantCulture, $"  {all,7:n0}  {what}; Coyote scheduled {100L * ofCoyote / all}%");
     }
 
     private static void PrintNextSteps()
@@ -113,7 +116,7 @@ internal sealed class SearchRun(ParseResult parsed, IReadOnlyList<SuiteSearch> s
         }
 
         PrintCoyote();
-        var strategies = string.Join(" and ", searches.Select(static search => search.Loop.Strategy).Distinct());
+        var strategies = string.Join(", ", searches.Select(static search => search.Loop.Strategy).Distinct());
         var repeated = _done.Where(static part => part.Search.CheckEvery > 0)
             .Sum(static part => 1 + ((part.Result.Executions - 1) / part.Search.CheckEvery));
         Console.WriteLine(string.Create(
@@ -131,7 +134,12 @@ internal sealed class SearchRun(ParseResult parsed, IReadOnlyList<SuiteSearch> s
         if (_done.Count > 1)
         {
             Console.WriteLine("Executions:");
-            _done.ForEach(static part => Console.WriteLine(DescribePart(part.Search, part.Result)));
+            foreach (var system in _done.GroupBy(static part => part.Search.Setup, static part => part.Result))
+            {
+                Console.WriteLine(DescribeShare(DescribeSystem(system.Key), system));
+            }
+
+            Console.WriteLine(DescribeShare("in total", _done.Select(static part => part.Result)));
         }
 
         Console.Write(WorkSummary.Write(_sweep));

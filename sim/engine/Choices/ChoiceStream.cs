@@ -31,9 +31,6 @@ internal sealed class ChoiceStream(IChooser chooser)
     /// </summary>
     public Func<string>? Owner { get; set; }
 
-    /// <inheritdoc cref="IChooser.Processes"/>
-    public IProcessScheduler? Processes => chooser.Processes;
-
     /// <summary>Stops asking the chooser.</summary>
     public void Freeze() => IsFrozen = true;
 

@@ -10,9 +10,6 @@ namespace Vigil.Sim.Engine.Choices;
 /// </remarks>
 internal interface IChooser
 {
-    /// <summary>Decides which process goes next; null when <see cref="ChooseStep"/> decides alone.</summary>
-    IProcessScheduler? Processes => null;
-
     /// <summary>Chooses a number in [0, <paramref name="bound"/>).</summary>
     /// <param name="kind">What is decided.</param>
     /// <param name="site">Where it is decided, as <c>area.what</c>.</param>

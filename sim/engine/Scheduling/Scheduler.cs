@@ -7,9 +7,8 @@ namespace Vigil.Sim.Engine.Scheduling;
 
 /// <summary>Runs tasks, messages and timers one step at a time, in the order that its choices determine.</summary>
 /// <remarks>
-/// Everything runs on the thread that calls <see cref="Run"/>, unless the chooser has an
-/// <see cref="IProcessScheduler"/>. A step is atomic; after it, any enabled step may run next. When no step is enabled,
-/// time jumps to the next timer; when there is no timer either, the run ends.
+/// Everything runs on the thread that calls <see cref="Run"/>. A step is atomic; after it, any enabled step may run
+/// next. When no step is enabled, time jumps to the next timer; when there is no timer either, the run ends.
 /// </remarks>
 internal sealed class Scheduler(ChoiceStream choices)
 {
@@ -114,31 +113,24 @@ internal sealed class Scheduler(ChoiceStream choices)
         _thread = Environment.CurrentManagedThreadId;
         try
         {
-            if (Choices.Processes is { } processes)
+            while (CanStep(end, maxSteps))
             {
-                processes.Run(this, end, maxSteps);
-            }
-            else
-            {
-                while (CanStep(end, maxSteps))
-                {
-                    TakeStep();
-                }
+                Begin();
+                SynchronizationContext.SetSynchronizationContext(_step.Lane);
+                _step.Run();
+                End();
+                CheckThread();
             }
 
             CheckThread();
         }
         finally
         {
-            _thread = Environment.CurrentManagedThreadId;
             SynchronizationContext.SetSynchronizationContext(outside);
         }
 
         return end.IsCompleted;
     }
-
-    /// <summary>Runs the work of another thread on which an <see cref="IProcessScheduler"/> takes steps.</summary>
-    internal Action<Action> OnThread { get; set; } = static work => work();
 
     /// <summary>The steps among which the next one is chosen, the longest enabled first.</summary>
     internal ReadOnlySpan<Step> Candidates =>
@@ -147,17 +139,6 @@ internal sealed class Scheduler(ChoiceStream choices)
     /// <summary>Advances time until a step is enabled; false when the run is over.</summary>
     internal bool CanStep(Task end, int maxSteps) =>
         !end.IsCompleted && Steps < maxSteps && !IsTimeStuck && (_enabled.Count > 0 || Advance());
-
-    /// <summary>Chooses one of the enabled steps, and runs it on this thread.</summary>
-    internal void TakeStep()
-    {
-        _thread = Environment.CurrentManagedThreadId;
-        Begin();
-        SynchronizationContext.SetSynchronizationContext(_step.Lane);
-        _step.Run();
-        End();
-        CheckThread();
-    }
 
     /// <summary>
     /// Runs the steps when the code has threads of its own and may block; null when all steps run on the thread that

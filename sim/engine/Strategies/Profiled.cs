@@ -23,7 +23,10 @@ internal sealed class Profiled(Func<ulong, Profile, IChooser> make) : ISearch
     private int _begun;
     private int _followed = 1;
 
-    public int EndedBefore(int place) => place - Math.Min(place / 2, MaxDelay);
+    /// <summary>The number of executions from which the execution with an index has learned.</summary>
+    public static int KnownBefore(int place) => place - Math.Min(place / 2, MaxDelay);
+
+    public int EndedBefore(int place) => KnownBefore(place);
 
     public IChooser Begin(ulong seed)
     {

@@ -3,13 +3,6 @@ using Vigil.Sim.Engine.Schedules;
 
 namespace Vigil.Sim.Strategies;
 
-/// <summary>Runs the executions of a search whose strategy is not one of <see cref="Searches"/>.</summary>
-/// <param name="loop">The strategy, the first seed, the maximum number of executions and the workers.</param>
-/// <param name="execute">Runs an execution by its chooser and its index. Called from several threads at once.</param>
-/// <param name="add">Takes each execution, in order and one at a time; false ends the search.</param>
-internal delegate void SearchEngine(
-    SearchLoop loop, Func<IChooser, int, IExecution> execute, Predicate<IExecution> add);
-
 /// <summary>The loop of every search: of a test, of Vigil's clusters, and of Raft alone.</summary>
 /// <param name="Strategy">Makes the choices.</param>
 /// <param name="Seed">The seed of the first execution; each further one adds 1.</param>
@@ -25,9 +18,6 @@ internal sealed record SearchLoop(Strategy Strategy, ulong Seed, int Executions,
 
     /// <summary>Makes the choices instead of <see cref="Strategy"/>; null for none.</summary>
     public ISearch? Search { get; init; }
-
-    /// <summary>Provides the choosers of a strategy that is not Vigil's own; null for none.</summary>
-    public SearchEngine? Engine { get; init; }
 
     /// <summary>Called after each execution with the number so far; null for no callback.</summary>
     public Action<int>? OnProgress { get; init; }
@@ -52,15 +42,6 @@ internal sealed record SearchLoop(Strategy Strategy, ulong Seed, int Executions,
             return TimeSpan.Zero;
         }
 
-        if (Engine is { } engine)
-        {
-            engine(
-                this,
-                (chooser, place) => execute(chooser, SeedOf(place), place),
-                execution => Add((T)execution, SeedOf(done)));
-            return Clock.GetElapsedTime(start);
-        }
-
         var executions = (Workers ?? OneWorker.Instance).InOrder(
             Search ?? Searches.Create(Strategy),
             Executions,
@@ -69,21 +50,15 @@ internal sealed record SearchLoop(Strategy Strategy, ulong Seed, int Executions,
             static execution => execution.Choices);
         foreach (var execution in executions)
         {
-            if (!Add(execution, SeedOf(done)))
+            var continues = add(execution, SeedOf(done++));
+            OnProgress?.Invoke(done);
+            if (!continues || Stop.IsCancellationRequested || Clock.GetElapsedTime(start) >= Time)
             {
                 break;
             }
         }
 
         return Clock.GetElapsedTime(start);
-
-        bool Add(T execution, ulong seed)
-        {
-            var continues = add(execution, seed);
-            done++;
-            OnProgress?.Invoke(done);
-            return continues && !Stop.IsCancellationRequested && !(Clock.GetElapsedTime(start) >= Time);
-        }
     }
 
     /// <summary>Returns the seed of the execution with an index from 0.</summary>

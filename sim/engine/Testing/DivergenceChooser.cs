@@ -9,8 +9,6 @@ internal sealed class DivergenceChooser(IChooser inner) : IChooser
     /// <summary>Where the inner chooser diverged from its recording; null when it did not.</summary>
     public ReplayDivergedException? Divergence { get; private set; }
 
-    public IProcessScheduler? Processes => inner.Processes;
-
     public int Choose(ChoiceKind kind, string site, int bound)
     {
         try

@@ -35,7 +35,7 @@ internal sealed class SearchTally(SimulationOptions options, Func<SimWorld, Task
         {
             Time = options.Time,
             Workers = ThreadWorkers.Of(options.Workers),
-            Engine = options.Engine,
+            Search = options.CreateSearch?.Invoke(),
             OnProgress = options.OnProgress,
             Stop = options.Stop,
         };

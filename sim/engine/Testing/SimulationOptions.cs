@@ -73,8 +73,8 @@ public sealed record SimulationOptions
     /// </summary>
     internal Func<TestReport, ulong, int, SimulationFailure>? Describe { get; init; }
 
-    /// <summary>Runs the executions of a strategy that this library does not have; null for none.</summary>
-    internal SearchEngine? Engine { get; init; }
+    /// <summary>Creates the search of a strategy that this library does not have; null for none.</summary>
+    internal Func<ISearch>? CreateSearch { get; init; }
 
     /// <summary>
     /// Gets a token that stops the search after the current execution. The search then returns its result so far.

@@ -42,7 +42,6 @@ internal sealed class TestExecution
         _scheduler = new Scheduler(choices) { StepsAtOneTimeMax = bounds.StepsAtOneTimeMax };
         World = new SimWorld(_scheduler, name, bounds.Link, trace, Break) { Recorded = bounds.Recorded };
         choices.OnTaken = AfterStep;
-        _scheduler.OnThread = steps => _findings.Run(_scheduler, steps);
         Scheduler.Threads?.OnTrace = trace is null ? null : trace.Add;
     }
 
@@ -154,7 +153,7 @@ internal sealed class TestExecution
             when (failure is not (ThreadInterruptedException or ReplayDivergedException or RedundantException))
         {
             // Nothing awaits a timer's callback, so its exceptions surface here; they would crash a real process.
-            // The exceptions by which a search abandons an execution must pass; that of Coyote is an interrupt.
+            // The exceptions by which a search abandons an execution must pass.
             var lane = _scheduler.Current;
             World.Threw(lane?.Process.Name ?? Name, lane?.Name ?? "law", failure);
         }

@@ -159,7 +159,7 @@ internal sealed class EtcdTest
             Seed = _attribute.Seed,
             Executions = _attribute.Executions,
             Strategy = _attribute.Strategy,
-            Engine = CoyoteSearch.For(_attribute.Strategy),
+            CreateSearch = CoyoteSearch.For(_attribute.Strategy),
             StepsMax = MaxSteps,
             ShrinkExecutionsMax = MaxShrinkExecutions,
         };

@@ -13,7 +13,7 @@ internal sealed class MutantSwitch
     private readonly FieldInfo _active;
     private readonly FieldInfo _reached;
 
-#pragma warning disable RS0030 // The bug must follow its execution to Coyote's threads.
+#pragma warning disable RS0030 // The bug must follow its search to the threads that run it.
     private readonly AsyncLocal<int> _mine;
 
     private MutantSwitch(Type type)

@@ -48,11 +48,12 @@ internal sealed record SuiteSearch(Setup Setup, SearchLoop Loop)
         var executions = 0;
         var lastSeed = Loop.Seed;
         SuiteRun? failure = null;
-        CoyoteReport? coyote = null;
 
         // The median execution has about 140 decisions on one server (cost 1), and 1,600 on a cluster (cost 4).
         var estimatedLength = CoyoteSearch.TypicalLength * Setup.Suite.Cost * Setup.Suite.Cost;
-        var loop = Loop with { Engine = CoyoteSearch.For(Loop.Strategy, report => coyote = report, estimatedLength) };
+        var isOfCoyote = Searches.OfCoyote.Contains(Loop.Strategy);
+        var coyote = isOfCoyote ? new CoyoteSearch(Loop.Strategy, estimatedLength) : null;
+        var loop = Loop with { Search = coyote ?? Loop.Search };
         var elapsed = loop.Run(Execute, (run, seed) =>
         {
             executions++;
@@ -60,7 +61,7 @@ internal sealed record SuiteSearch(Setup Setup, SearchLoop Loop)
             failure = run.Failure is null ? null : run;
             return continues(run, seed);
         });
-        return new SearchResult(executions, elapsed, failure, lastSeed, coyote);
+        return new SearchResult(executions, elapsed, failure, lastSeed, coyote?.Report);
     }
 
     /// <summary>The command that reproduces the execution of a seed; null if no options select this setup.</summary>

@@ -3,6 +3,7 @@ using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Cli;
@@ -27,6 +28,22 @@ public sealed class DefaultMixTests
         Assert.Equal(7UL + (ulong)executions, next);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(500)]
+    [InlineData(5_000)]
+    public void Coyote_schedules_at_least_half_of_the_executions_of_each_system(int executions) => Assert.All(
+        Split(executions, seed: 1).GroupBy(static part => part.Setup, static part => part.Loop),
+        static loops => Assert.InRange(
+            loops.Sum(static loop => Searches.OfCoyote.Contains(loop.Strategy) ? loop.Executions : -loop.Executions),
+            0,
+            int.MaxValue));
+
+    [Fact]
+    public void The_summary_shows_the_share_of_Coyote() => Assert.Matches(
+        @"\n +1  3 members, all features; Coyote scheduled 100%\n +100  in total; Coyote scheduled 6\d%\n",
+        SimProcessRun.Run("run", "-n", "100").Output);
+
     [Fact]
     [Trait("Category", "Long")]
     public void A_fiftieth_of_the_default_has_Coyote_a_cluster_and_many_reconnects()
@@ -42,12 +59,15 @@ public sealed class DefaultMixTests
     [Fact]
     public void The_seed_command_of_each_part_selects_that_part() => Assert.Equal(
         [
+            "sim replay --seed 0x9 --strategy CoyoteRandom",
             "sim replay --seed 0x9",
-            "sim replay --seed 0x9 --scope Reconnects",
             "sim replay --seed 0x9 --strategy CoyoteRandom --scope Reconnects",
+            "sim replay --seed 0x9 --scope Reconnects",
+            "sim replay --seed 0x9 --strategy CoyoteRandom --members 3",
             "sim replay --seed 0x9 --members 3",
         ],
-        Split(5000, seed: 1).Select(static part => part.CommandFor("sim", seed: 9)));
+        Split(5000, seed: 1).Where(static part => Searches.IsIndependent(part.Loop.Strategy))
+            .Select(static part => part.CommandFor("sim", seed: 9)));
 
     private static IReadOnlyList<SuiteSearch> Split(int executions, ulong seed) => DefaultMix.Split(new SuiteSearch(
         new Setup(SuiteCatalog.Server), new SearchLoop(Strategy.Random, seed, executions, TimeProvider.System)));

@@ -1,4 +1,3 @@
-using Microsoft.Coyote.Runtime;
 using Vigil.Sim.Coyote;
 using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Harness.Workloads;
@@ -19,14 +18,42 @@ public sealed class CoyoteSchedulingTests
 
     public static TheoryData<Strategy> Strategies => [.. Searches.OfCoyote];
 
-    [Fact]
-    public void Each_process_runs_on_a_thread_of_its_own() => CoyoteSimulation.Search(Few, async world =>
+    [Theory]
+    [MemberData(nameof(Strategies))]
+    public void All_processes_run_on_the_thread_of_the_simulation(Strategy strategy) =>
+        CoyoteSimulation.Search(Few with { Strategy = strategy }, async world =>
+        {
+            var thread = Environment.CurrentManagedThreadId;
+            Assert.All(await TakeTurnsAsync(world), step => Assert.Equal(thread, step.Thread));
+        }).ThrowIfFailed();
+
+    [Theory]
+    [MemberData(nameof(Strategies))]
+    public void Coyote_chooses_among_the_steps_of_one_process(Strategy strategy)
     {
-        var steps = await TakeTurnsAsync(world);
-        Assert.Equal(3, steps.Distinct().Count());
-        Assert.Equal(3, steps.DistinctBy(step => step.Thread).Count());
-        Assert.NotNull(Operation.GetNextId());
-    }).ThrowIfFailed();
+        var firsts = new HashSet<char>();
+        CoyoteSimulation.Search(Few with { Strategy = strategy, Executions = 50 }, async world =>
+        {
+            var order = "";
+            await world.Start("shop", process => Task.WhenAll(
+                "abc".Select(name => process.Spawn($"{name}", () => Task.FromResult(order += name))))).Completion;
+            firsts.Add(order[0]);
+        }).ThrowIfFailed();
+        Assert.Equal(3, firsts.Count);
+    }
+
+    [Fact]
+    public void A_search_keeps_no_execution_alive()
+    {
+        var first = new WeakReference(null);
+        CoyoteSimulation.Search(Few with { Strategy = Strategy.CoyotePct }, world =>
+        {
+            first.Target ??= world;
+            return TakeTurnsAsync(world);
+        }).ThrowIfFailed();
+        GC.Collect();
+        Assert.False(first.IsAlive);
+    }
 
     /// <summary>If all operations were in one group, these strategies would choose at random, and not say so.</summary>
     [Theory]
@@ -77,7 +104,15 @@ public sealed class CoyoteSchedulingTests
                     await Task.Yield();
                 }
             });
-            world.Start("setter", _ => Task.FromResult(isSet = true));
+            world.Start("setter", async _ =>
+            {
+                for (var i = 0; i < Yields; i++)
+                {
+                    await Task.Yield();
+                }
+
+                isSet = true;
+            });
             return waiter.Completion;
         }
     }
@@ -92,9 +127,8 @@ public sealed class CoyoteSchedulingTests
         Assert.Null(result.Failure);
         Assert.NotNull(result.Coyote);
 
-        // The test itself, the faults, three clients, and the server before and after its restart.
-        Assert.InRange(result.Coyote.Operations, 2 * 7, 2 * 12);
-        Assert.Equal(result.Coyote.Operations, result.Coyote.Groups);
+        // At least the faults, three clients, and the server.
+        Assert.InRange(result.Coyote.Operations, 2 * 5, 2 * 12);
         Assert.InRange(result.Coyote.MaxConcurrency, 4, 12);
     }
 
@@ -154,7 +188,7 @@ public sealed class CoyoteSchedulingTests
         Assert.Contains(words, failure?.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>Hash codes of strings differ between processes, and Coyote's own Q-learning depends on them.</summary>
+    /// <summary>Hash codes differ between processes, so the state for Q-learning must not use them.</summary>
     [Fact]
     [Trait("Category", "Slow")]
     public void A_search_that_learns_is_the_same_in_another_process()
@@ -169,7 +203,7 @@ public sealed class CoyoteSchedulingTests
     [Fact]
     [Trait("Category", "Slow")]
     public void The_command_ends_with_the_report_of_Coyote() => Assert.Matches(
-        @"\nCoyote: Controlled \d+ operations: .*\nCoyote: Degree of concurrency: (.*\n){3}"
+        @"\nCoyote: Controlled \d+ operations: .*\nCoyote: Degree of concurrency: (.*\n){2}"
             + @"All properties passed in 3 .*\n$",
         SimProcessRun.Run("run", "-n", "3", "--strategy", "CoyotePct").Output);
 

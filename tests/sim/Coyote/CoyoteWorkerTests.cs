@@ -38,40 +38,43 @@ public sealed class CoyoteWorkerTests
     {
         var workers = new EagerWorkers();
         Search(strategy, workers);
-        Assert.Equal(strategy == Strategy.CoyoteQLearning ? 0 : Executions, workers.OpenMost);
+        Assert.Equal(strategy == Strategy.CoyoteQLearning, workers.OpenMost == 1);
     }
 
-    /// <summary>One engine keeps the maximum length itself, so it needs only that of its last iteration.</summary>
+    /// <summary>With an estimate of 1, all priority changes and delays would be at the first decision.</summary>
     [Theory]
     [InlineData(Strategy.CoyotePct)]
     [InlineData(Strategy.CoyoteFairPct)]
     [InlineData(Strategy.CoyoteDelayBounding)]
-    public void Workers_adapt_to_the_length_of_executions_as_one_engine_does(Strategy strategy)
+    public void Later_executions_use_measured_lengths_instead_of_the_estimate(Strategy strategy)
     {
-        using var engine = new CoyoteEngine(strategy);
-        using var firstEngine = new CoyoteEngine(strategy);
-        var first = firstEngine.Run(seed: 1, CoyoteSearch.TypicalLength, chooser => Execute(chooser, seed: 1));
-        var expected = new List<ulong> { first.Execution.Hash };
-        var length = first.Length;
-        for (var seed = 2UL; seed <= Taken; seed++)
+        var (switches, longest) = (0, 0);
+        var options = new SimulationOptions { CreateSearch = () => new CoyoteSearch(strategy, estimatedLength: 1) };
+        Simulation.Search(options with { Executions = Executions }, async world =>
         {
-            var iteration = engine.Run(seed, length, chooser => Execute(chooser, seed));
-            length = iteration.Length;
-            Assert.NotEqual(0, length);
-            expected.Add(iteration.Execution.Hash);
-        }
-
-        Assert.Equal(expected, Search(strategy, new EagerWorkers()).Hashes);
+            var last = ' ';
+            switches = 0;
+            await Task.WhenAll("abc".Select(name => world.Start($"{name}", async _ =>
+            {
+                for (var i = 0; i < 30; i++)
+                {
+                    (switches, last) = (switches + (last == name ? 0 : 1), name);
+                    await Task.Yield();
+                }
+            }).Completion));
+            longest = Math.Max(longest, switches);
+        }).ThrowIfFailed();
+        Assert.InRange(longest, 6, 14);
     }
 
-    private static (List<ulong> Hashes, List<string> Statistics) Search(Strategy strategy, IWorkers workers)
+    private static (List<ulong> Hashes, IReadOnlyList<string> Statistics) Search(Strategy strategy, IWorkers workers)
     {
         var hashes = new List<ulong>();
-        var statistics = new List<string>();
+        var search = new CoyoteSearch(strategy);
         var loop = new SearchLoop(strategy, Seed: 1, Executions, TimeProvider.System)
         {
             Workers = workers,
-            Engine = CoyoteSearch.For(strategy, report => statistics.AddRange(report.Lines)),
+            Search = search,
         };
         loop.Run(
             (chooser, seed, _) => Execute(chooser, seed),
@@ -80,7 +83,7 @@ public sealed class CoyoteWorkerTests
                 hashes.Add(report.Hash);
                 return hashes.Count < Taken;
             });
-        return (hashes, statistics);
+        return (hashes, search.Report.Lines);
     }
 
     /// <summary>Runs three processes whose number of steps varies with the seed.</summary>

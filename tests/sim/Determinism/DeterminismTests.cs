@@ -111,7 +111,7 @@ public sealed class DeterminismTests
     [Trait("Category", "Slow")]
     public void The_run_command_repeats_the_requested_share_of_executions()
     {
-        var (code, output, _) = SimProcessRun.Run("run", "-n", "11", "--check-every", "5");
+        var (code, output, _) = SimProcessRun.Run("run", "--suite", "Server", "-n", "11", "--check-every", "5");
         Assert.Equal(0, code);
         Assert.Contains("3 were run twice, with the same result", output, StringComparison.Ordinal);
     }
