@@ -25,7 +25,7 @@ internal static class LayerCost
     private static void RunRaw()
     {
         var store = new WatchableStore();
-        using var stream = store.OpenStream(hasAllPrevious: false);
+        using var stream = store.OpenStream();
         stream.Create(new WatchOptions { Range = Range });
         for (var i = 0; i < Puts; i++)
         {

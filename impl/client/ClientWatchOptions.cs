@@ -6,7 +6,7 @@ namespace Vigil.Client;
 /// <example>
 /// <c>ClientWatchOptions.For(KeySelector.Prefix("app/")) with { StartRevision = 42, PrevKv = true }</c>
 /// </example>
-public record ClientWatchOptions
+public sealed record ClientWatchOptions
 {
     /// <summary>Gets the first key of the range, inclusive. An empty key means the lowest possible key.</summary>
     public required ByteString Key { get; init; }

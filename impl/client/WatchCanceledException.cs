@@ -17,8 +17,9 @@ public class WatchCanceledException : Exception
     }
 
     /// <summary>Creates the exception with a reason that the response itself does not contain.</summary>
-    private protected WatchCanceledException(WatchResponse response, string reason)
-        : base(reason.Length == 0 ? "The server canceled the watch." : $"The server canceled the watch: {reason}")
+    private protected WatchCanceledException(
+        WatchResponse response, string reason, string? message = null, Exception? cause = null)
+        : base(message ?? $"The server canceled the watch{(reason.Length == 0 ? "." : $": {reason}")}", cause)
     {
         Response = response;
         Reason = reason;

@@ -1,9 +1,14 @@
 using Vigil.Api;
+using Vigil.Client;
 
-namespace Vigil.Client;
+// The package imports this namespace, so that users of the client and of the embedded store catch the same type.
+namespace Vigil;
 
 /// <summary>The exception that is thrown when a watch needs history that was compacted.</summary>
-/// <remarks>To recover, read the keys again, and start a new watch at the revision of that read plus 1.</remarks>
+/// <remarks>
+/// The watch has delivered all events that precede the missing history. To recover, read the keys again, and start a
+/// new watch at the revision of that read plus 1.
+/// </remarks>
 public class WatchCompactedException : WatchCanceledException
 {
     /// <summary>
@@ -12,6 +17,16 @@ public class WatchCompactedException : WatchCanceledException
     /// </summary>
     public WatchCompactedException(WatchResponse response)
         : base(response, EtcdErrors.Compacted.Message)
+    {
+    }
+
+    /// <summary>Creates the exception of a <c>VigilStore</c>, which has its own advice.</summary>
+    internal WatchCompactedException(long compactRevision, string message, Exception? cause)
+        : base(
+            new WatchResponse { Header = new(), Canceled = true, CompactRevision = compactRevision },
+            EtcdErrors.Compacted.Message,
+            message,
+            cause)
     {
     }
 

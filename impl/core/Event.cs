@@ -47,9 +47,9 @@ public sealed class Event
 
     /// <summary>Gets the key-value pair before the change.</summary>
     /// <remarks>
-    /// The value is <see langword="null"/> if the key did not exist. It is also <see langword="null"/> if the event was
-    /// read from history and the revision before the change was already compacted. If the watch did not request
-    /// previous pairs, the value can be <see langword="null"/> for any event.
+    /// The value is <see langword="null"/> if the watch did not request previous pairs, or if the key did not exist.
+    /// It is also <see langword="null"/> if the event was read from history and the revision before the change was
+    /// already compacted.
     /// </remarks>
     public KeyValue? PrevKv { get; }
 

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Vigil.Seams;
 
 namespace Vigil.Core;
@@ -430,8 +429,7 @@ public sealed class WatchableStore
     /// This method is deterministic: stores that apply the same commands in the same order have the same state.
     /// </remarks>
     /// <exception cref="ArgumentException">The command's operation is not a write.</exception>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public CommandResult Apply(StoreCommand command)
+    internal CommandResult Apply(StoreCommand command)
     {
         CommandArguments.Check(command);
         if (command is WriteCommand write)
@@ -602,32 +600,18 @@ public sealed class WatchableStore
 
     /// <summary>Opens a stream on which you can create watchers.</summary>
     /// <returns>The new stream, which you must dispose.</returns>
-    /// <remarks>
-    /// Events on this stream include their previous key-value pairs, even if the watcher did not request them.
-    /// </remarks>
-    public WatchStream OpenStream() => OpenStream(hasAllPrevious: true);
-
-    /// <summary>
-    /// Opens a stream on which you can create watchers, and specifies which events include previous key-value pairs.
-    /// </summary>
-    /// <param name="hasAllPrevious">
-    /// <see langword="true"/> to read previous pairs for all watchers; <see langword="false"/> to read them only for
-    /// watchers that set <see cref="WatchOptions.PrevKv"/>, which is cheaper.
-    /// </param>
-    /// <returns>The new stream, which you must dispose.</returns>
-    public WatchStream OpenStream(bool hasAllPrevious) => OpenStream(int.MaxValue, hasAllPrevious);
+    public WatchStream OpenStream() => OpenStream(int.MaxValue);
 
     /// <summary>
     /// Opens a stream for up to <paramref name="maxWatchers"/> watchers at a time; further ones are rejected.
     /// </summary>
-    internal WatchStream OpenStream(int maxWatchers, bool hasAllPrevious = false, IResponseMemory? memory = null)
+    internal WatchStream OpenStream(int maxWatchers, IResponseMemory? memory = null)
     {
         using (_lock.Enter())
         {
             ObjectDisposedException.ThrowIf(_areStreamsClosed, this);
             var stream = new WatchStream(_lock, _registry, _delivery, Pins, ++_streamsOpened, maxWatchers)
             {
-                HasAllPrevious = hasAllPrevious,
                 Memory = memory,
                 BatchBytesMax = _options.BatchBytesMax,
             };

@@ -106,7 +106,7 @@ internal sealed class StoreWatch : IStoreWatch
     {
         try
         {
-            var stream = _engine.Store.OpenStream(hasAllPrevious: false);
+            var stream = _engine.Store.OpenStream();
             stream.Create(new WatchOptions
             {
                 Range = _options.Range,
@@ -143,7 +143,7 @@ internal sealed class StoreWatch : IStoreWatch
 
             return response.Kind != WatchResponseKind.Canceled || _options.Resync ? isRead
                 : response.CompactRevision > 0
-                    ? throw new WatchCompactedException(_options.Range, response.CompactRevision)
+                    ? throw _options.CompactedAt(response.CompactRevision)
                 : throw new StoreException(StoreError.NoSpace, $"{response.CancelReason}");
         }
         catch (StorageException e)

@@ -46,4 +46,11 @@ public sealed record StoreWatchOptions
     /// Creates options that watch every key in <paramref name="range"/>. A string selects a single key.
     /// </summary>
     public static StoreWatchOptions For(KeyRange range) => new() { Range = range };
+
+    /// <summary>The exception of a watch with these options that needs compacted history.</summary>
+    internal WatchCompactedException CompactedAt(long revision, Exception? cause = null) => new(
+        revision,
+        $"The watch of {Range} needs history before revision {revision}, which was compacted. Set"
+        + " StoreWatchOptions.Resync, or read the keys again and watch from the revision of that read + 1.",
+        cause);
 }

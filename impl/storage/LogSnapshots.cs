@@ -11,8 +11,7 @@ internal sealed class LogSnapshots(
     AtomicFileWriter atomicWriter,
     WriteGuard guard,
     LogAppender log,
-    SnapshotFiles files,
-    ValueFiles values)
+    SnapshotFiles files)
 {
     /// <summary>The value of <see cref="LogAppender.AppendedBytes"/> when the latest snapshot was started.</summary>
     private long _appendedAtSnapshot;
@@ -115,20 +114,6 @@ internal sealed class LogSnapshots(
         {
             await DeleteSegmentsAsync(log.TakeSegmentsBefore(latest.Index + 1));
         }
-    }
-
-    /// <summary>
-    /// Replaces the latest snapshot with the same state in format 1, and deletes the older ones and the files of
-    /// values. The store can only be disposed afterwards.
-    /// </summary>
-    /// <param name="snapshot">The latest snapshot, with its keys and values.</param>
-    /// <exception cref="IOException">The disk failed.</exception>
-    public async ValueTask DowngradeAsync(Snapshot snapshot)
-    {
-        await SnapshotFile.WriteAsync(atomicWriter, clusterId, snapshot, version: 1);
-        await DeleteAsync(TakeOlderSnapshots());
-        values.Dispose();
-        await DeleteAsync([.. (await disk.ListAsync()).Where(static name => FileNames.ReadValues(name) is not null)]);
     }
 
     private async ValueTask WriteSnapshotAsync(Snapshot snapshot)

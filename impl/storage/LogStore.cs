@@ -40,7 +40,7 @@ internal sealed class LogStore : IDisposable
         Values = new ValueFiles(disk, atomicWriter) { Space = Space };
         var guard = new WriteGuard(disk);
         _log = new LogAppender(disk, identity, options, atomicWriter, guard, found, writer) { Space = Space };
-        _snapshots = new LogSnapshots(disk, identity.ClusterId, atomicWriter, guard, _log, found.Snapshots, Values);
+        _snapshots = new LogSnapshots(disk, identity.ClusterId, atomicWriter, guard, _log, found.Snapshots);
         _log.MakeRoom = Space is { } space ? () => _snapshots.MakeRoomAsync(space) : null;
     }
 
@@ -99,9 +99,6 @@ internal sealed class LogStore : IDisposable
 
     /// <inheritdoc cref="LogSnapshots.CompactAsync"/>
     public ValueTask CompactAsync(long keepFrom) => _snapshots.CompactAsync(keepFrom);
-
-    /// <inheritdoc cref="LogSnapshots.DowngradeAsync"/>
-    public ValueTask DowngradeAsync(Snapshot snapshot) => _snapshots.DowngradeAsync(snapshot);
 
     /// <summary>Closes the log and unlocks the disk. Writes that were not synced may be lost in a crash.</summary>
     public void Dispose()

@@ -25,14 +25,13 @@ internal static class SnapshotFile
     private static ReadOnlySpan<byte> Magic => "VIGILSTA"u8;
 
     /// <summary>Writes a snapshot, which is durable when this returns.</summary>
-    public static ValueTask WriteAsync(
-        AtomicFileWriter atomicWriter, ulong cluster, Snapshot snapshot, uint version = Version)
+    public static ValueTask WriteAsync(AtomicFileWriter atomicWriter, ulong cluster, Snapshot snapshot)
     {
         var length = snapshot.Length;
         var (voters, learners) = (snapshot.Conf.Voters, snapshot.Conf.Learners);
         var head = new byte[HeaderBytes + (8 * (voters.Count + learners.Count))];
         Magic.CopyTo(head);
-        BinaryPrimitives.WriteUInt32LittleEndian(head.AsSpan(8), version);
+        BinaryPrimitives.WriteUInt32LittleEndian(head.AsSpan(8), Version);
         BinaryPrimitives.WriteInt32LittleEndian(head.AsSpan(12), voters.Count);
         BinaryPrimitives.WriteInt32LittleEndian(head.AsSpan(16), learners.Count);
         BinaryPrimitives.WriteInt64LittleEndian(head.AsSpan(20), snapshot.Index);

@@ -18,7 +18,7 @@ internal static class Rejections
     public static bool Includes(Exception failure) => failure switch
     {
         StoreException { Error: StoreError.NoSpace } => true,
-        Embedded.WatchCompactedException or Client.WatchCompactedException => true,
+        WatchCompactedException => true,
         ArgumentException => failure.Message.Contains("Split the data", StringComparison.Ordinal),
         _ => Array.Exists(OfServer, cause => failure.Message.Contains(cause, StringComparison.Ordinal)),
     };

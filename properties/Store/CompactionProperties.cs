@@ -123,7 +123,7 @@ public sealed class CompactionProperties
     private static List<string> History(WatchableStore store, KeyRange range, long from)
     {
         using var stream = store.OpenStream();
-        stream.Create(new WatchOptions { Range = range, StartRevision = from });
+        stream.Create(new WatchOptions { Range = range, StartRevision = from, PrevKv = true });
         var events = new List<string>();
         while (stream.TryRead(out var response))
         {

@@ -12,7 +12,7 @@ internal sealed class ServeFaults(SimWorld world, ServeCluster cluster, IReadOnl
 {
     /// <summary>What an operator does, who waits for a healthy cluster first.</summary>
     private static readonly FaultKind[] OfOperators =
-        [FaultKind.Stop, FaultKind.MemberReturn, FaultKind.Downgrade, FaultKind.LostDirectory, FaultKind.MistakenForce];
+        [FaultKind.Stop, FaultKind.MemberReturn, FaultKind.LostDirectory, FaultKind.MistakenForce];
 
     /// <summary>The kinds that it has. Most others need to reach into a member.</summary>
     public static IReadOnlyList<FaultKind> Kinds { get; } =
@@ -109,16 +109,12 @@ internal sealed class ServeFaults(SimWorld world, ServeCluster cluster, IReadOnl
                 await Task.Delay(fault.LastsMs);
                 member.Machine.Restart();
                 break;
-            case FaultKind.Downgrade:
-                await ExpectAsync(succeeds: true, "is converted to format 1", process =>
-                    ServeMember.VigilAsync(process, "downgrade", "data-dir", member.Flags["data-dir"]));
-                break;
             case FaultKind.LostDirectory:
-                await ExpectAsync(succeeds: false, "is started on an empty directory", process =>
+                await ExpectRefusalAsync("is started on an empty directory", process =>
                     member.ServeAsync(process, ("data-dir", "empty"), ("initial-cluster-state", "new")));
                 break;
             case FaultKind.MistakenForce:
-                await ExpectAsync(succeeds: false, "is started with --force-new-cluster", process =>
+                await ExpectRefusalAsync("is started with --force-new-cluster", process =>
                     member.ServeAsync(process, ("force-new-cluster", "true")));
                 break;
             default:
@@ -126,11 +122,10 @@ internal sealed class ServeFaults(SimWorld world, ServeCluster cluster, IReadOnl
                 break;
         }
 
-        async Task ExpectAsync(bool succeeds, string what, Func<MachineProcess, Task<int>> program)
+        async Task ExpectRefusalAsync(string what, Func<MachineProcess, Task<int>> program)
         {
             var code = await member.InterruptAsync(what, program);
-            var hasSucceeded = code == ExitCodes.Success;
-            if (code is null || hasSucceeded != succeeds)
+            if (code is null or ExitCodes.Success)
             {
                 var outcome = code is null ? "goes on running" : $"exits with {code}";
                 world.Fail(Law.Refused.Name, $"{member.Name} {what}, and {outcome}.");

@@ -91,13 +91,7 @@ internal sealed unsafe class FileCalls(ThreadScheduler scheduler, MachineHost ho
     private long? Change(ControlledThread me, MachineDisk disk, FileCall call, string firstName)
     {
         var syncs = call.Name == "FSync" || (call.Name is "PWrite" or "PWriteV" && SystemFiles.WritesThrough(call.A));
-
-        // Preallocation is no injection point, so that the calls keep their numbers in stored schedules.
-        if (call.Name != "FAllocate")
-        {
-            host.Triggers.BeforeCall(me, call.Name, firstName);
-        }
-
+        host.Triggers.BeforeCall(me, call.Name, firstName);
         WaitFor(me, disk.Image, syncs);
         disk.WriteBack();
         try

@@ -12,7 +12,7 @@ public sealed partial class LayerTests
 
     [Fact]
     public void The_engine_does_not_use_the_race_finder_or_the_machines() => AssertOrder(
-        new Layer("sim/engine/", "Sim.Engine", "Sim.Strategies", "Sim.Testing", "Sim.Network", "Sim.Failures"),
+        new Layer("sim/engine/", "Sim.Engine", "Sim.Strategies", "Sim.Testing"),
         new Layer("sim/(race-finder(?!/hooks/)|machines)/", "Sim.Control", "Sim.Framework"));
 
     [Fact]

@@ -58,7 +58,7 @@ internal static class EtcdFlags
         Setting("--raft-read-timeout --raft-write-timeout", "a silent member is detected by its missing heartbeats"),
         Setting(
             "--downgrade-check-time --experimental-downgrade-check-time",
-            "a downgrade is done member by member, with vigil downgrade data-dir"),
+            "Vigil has no downgrade procedure"),
         Switch("--next-cluster-version-compatible", "a Vigil cluster can't contain etcd members"),
 
         // Corruption checks and leases.

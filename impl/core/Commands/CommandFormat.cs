@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 using System.Runtime.InteropServices;
 
 namespace Vigil.Core;
@@ -21,8 +20,7 @@ namespace Vigil.Core;
 /// A key range consists of two byte strings. Each command begins with its kind, so new kinds can be added. The layout
 /// of an existing kind never changes.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class CommandFormat
+internal static class CommandFormat
 {
     /// <summary>The maximum size of a buffer that is kept for the next command, in bytes.</summary>
     private const int MaxKeptBytes = 64 << 10;

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Vigil.Core;
 
 /// <summary>Represents a change to a store in the form that a replicated log records.</summary>
@@ -17,14 +15,12 @@ public sealed record WriteCommand(Op Op) : StoreCommand;
 
 /// <summary>Represents a command that compacts history, like <see cref="WatchableStore.Compact"/>.</summary>
 /// <param name="Revision">The first revision that stays readable.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CompactCommand(long Revision) : StoreCommand;
+internal sealed record CompactCommand(long Revision) : StoreCommand;
 
 /// <summary>Represents a command that grants a lease, like <see cref="WatchableStore.GrantLease"/>.</summary>
 /// <param name="Id">The ID of the lease, which must not be 0.</param>
 /// <param name="Seconds">The time to live, in seconds.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record GrantLeaseCommand(long Id, long Seconds) : StoreCommand;
+internal sealed record GrantLeaseCommand(long Id, long Seconds) : StoreCommand;
 
 /// <summary>Represents a command that revokes a lease, like <see cref="WatchableStore.RevokeLease"/>.</summary>
 /// <param name="Id">The ID of the lease.</param>
@@ -32,8 +28,7 @@ public sealed record GrantLeaseCommand(long Id, long Seconds) : StoreCommand;
 /// The <see cref="LeaseInfo.Grant"/> number of the lease that has expired. Use 0 to revoke the lease that currently has
 /// the ID, as a client's request does.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RevokeLeaseCommand(long Id, long Grant = 0) : StoreCommand;
+internal sealed record RevokeLeaseCommand(long Id, long Grant = 0) : StoreCommand;
 
 /// <summary>Represents the result of a command.</summary>
 /// <param name="Error">

@@ -18,7 +18,7 @@ namespace Vigil.Core;
 /// and 1 means that the previous pair is the pair of the preceding event. Earlier builds wrote 2, followed by the pair
 /// itself, if the previous pair was compacted.
 /// </remarks>
-public static class SnapshotFormat
+internal static class SnapshotFormat
 {
     /// <summary>The lengths of the header, of a lease, of a pair without its value, and of the checksum.</summary>
     internal const int HeaderBytes = 48;

@@ -173,11 +173,6 @@ public sealed class WatchStream : IDisposable
         }
     }
 
-    /// <summary>Gets the number of pending responses other than events. This property is obsolete.</summary>
-    /// <remarks>The number excludes one creation response and one progress response for each watcher.</remarks>
-    [Obsolete("Count the responses that were read instead.")]
-    public int NoticesCount => UnreadCount;
-
     /// <summary>Returns the ranges of the current watchers.</summary>
     internal IReadOnlyList<KeyRange> ListRanges()
     {
@@ -359,9 +354,6 @@ public sealed class WatchStream : IDisposable
 
     /// <summary>The maximum number of watchers at a time.</summary>
     internal int MaxWatchers { get; }
-
-    /// <summary>Whether events have their previous pairs even if their watcher did not request them.</summary>
-    internal bool HasAllPrevious { get; init; }
 
     /// <summary>Reserved before events are taken; without room, a read has no response. Null for no limit.</summary>
     internal IResponseMemory? Memory { get; init; }

@@ -103,7 +103,7 @@ internal sealed class Watcher
         : long.MaxValue;
 
     /// <summary>Whether its events have their previous pairs, which cost a read each.</summary>
-    public bool WantsPrevious => Options.PrevKv || Stream.HasAllPrevious;
+    public bool WantsPrevious => Options.PrevKv;
 
     public bool Wants(EventType type) => type == EventType.Put ? !Options.NoPut : !Options.NoDelete;
 

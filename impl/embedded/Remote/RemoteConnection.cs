@@ -60,7 +60,8 @@ internal sealed class RemoteConnection(VigilClient client, bool ownsClient) : IA
         {
             return await step();
         }
-        catch (Exception e) when (e is RpcException or WatchCanceledException or OperationCanceledException)
+        catch (Exception e) when (
+            e is RpcException or OperationCanceledException or (WatchCanceledException and not WatchCompactedException))
         {
             ThrowIfEnded(cancellationToken);
             throw RemoteErrors.Translate(e);

@@ -71,10 +71,10 @@ internal sealed class RemoteWatch : IStoreWatch
         {
             return await responses.MoveNextAsync();
         }
-        catch (Client.WatchCompactedException e)
+        catch (WatchCompactedException e)
         {
             _connection.Revisions.Observe(e.Response.Header, e is StoreResetException ? 0 : e.CompactRevision);
-            throw new WatchCompactedException(_options.Range, e.CompactRevision, e);
+            throw _options.CompactedAt(e.CompactRevision, e);
         }
     }
 }

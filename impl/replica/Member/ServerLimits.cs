@@ -91,12 +91,4 @@ public sealed record ServerLimits
     /// watch, one creation response and one progress notification don't count toward the limit.
     /// </remarks>
     public int UnreadAnswersMax { get; init; } = 10_000;
-
-    /// <summary>Gets the value of <see cref="UnreadAnswersMax"/>. This property is obsolete.</summary>
-    [Obsolete("Use UnreadAnswersMax.")]
-    public int UnreadNoticesMax
-    {
-        get => UnreadAnswersMax;
-        init => UnreadAnswersMax = value;
-    }
 }

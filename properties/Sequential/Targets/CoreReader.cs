@@ -11,7 +11,7 @@ internal sealed class CoreReader(Target target, ModelHistory model, List<object>
     private readonly SortedDictionary<long, ExpectedWatch> _watches = [];
     private readonly HashSet<long> _unconfirmed = [];
     private readonly HashSet<long> _canceled = [];
-    private WatchStream _stream = target.Store.OpenStream(hasAllPrevious: !borrows);
+    private WatchStream _stream = target.Store.OpenStream();
     private Task _waiting = Task.CompletedTask;
 
     /// <summary>Above the IDs that the stream assigns.</summary>
@@ -85,7 +85,7 @@ internal sealed class CoreReader(Target target, ModelHistory model, List<object>
         _watches.Clear();
         _unconfirmed.Clear();
         _canceled.Clear();
-        (_stream, _progressDue) = (target.Store.OpenStream(hasAllPrevious: !borrows), null);
+        (_stream, _progressDue) = (target.Store.OpenStream(), null);
         open.ForEach(watch => Create(watch.From(watch.Next)));
         return Task.CompletedTask;
     }
@@ -150,7 +150,7 @@ internal sealed class CoreReader(Target target, ModelHistory model, List<object>
     {
         var events = Array.ConvertAll(response.Events.ToArray(), CoreCalls.ToModel);
         watch.Require(!_canceled.Contains(response.WatchId), "delivered events after its cancellation");
-        watch.OnEvents(events, response.Revision, hasPrevious: watch.Settings.PrevKv || !borrows);
+        watch.OnEvents(events, response.Revision, hasPrevious: watch.Settings.PrevKv);
         watch.Require(
             events.Length <= target.Store.Options.BatchEventsMax || events[0].Revision == events[^1].Revision,
             "exceeded BatchEventsMax");

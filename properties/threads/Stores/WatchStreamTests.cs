@@ -16,9 +16,7 @@ public sealed class WatchStreamTests
         .Operation(watched => watched.Stream.RequestProgress())
         .Operation(watched => watched.Stream.NotifyProgress())
         .Operation(watched => watched.Stream.Refuse("rejected"))
-#pragma warning disable CS0618 // The obsolete member is still public, and it reads UnreadCount.
-        .Operation(watched => watched.Stream.NoticesCount)
-#pragma warning restore CS0618
+        .Operation(watched => watched.Stream.UnreadCount)
         .Operation(watched => watched.TryRead())
         .Finally(watched => watched.WriteAndReadAll());
 

@@ -11,7 +11,7 @@ internal sealed class WatchedStore
         (Stream, Other) = (Store.OpenStream(), Store.OpenStream());
         Create(start: 0);
         TryRead();
-        Other.Create(new WatchOptions { Range = KeyRange.Exact("b") });
+        Other.Create(new WatchOptions { Range = KeyRange.Exact("b"), PrevKv = true });
         Other.TryRead(out _);
     }
 

@@ -1,7 +1,7 @@
 namespace Vigil.Sim.Engine.Network;
 
 /// <summary>Represents the behavior of the simulated network between two processes when no fault is active.</summary>
-public record LinkOptions
+public sealed record LinkOptions
 {
     /// <summary>Gets the minimum latency of a message.</summary>
     public TimeSpan LatencyMin { get; init; }

@@ -173,7 +173,7 @@ internal sealed class AdapterCaller(
             {
                 await ReadAsync(watch, last + 1 ?? request.StartRevision, rest);
             }
-            catch (Client.WatchCompactedException compacted)
+            catch (WatchCompactedException compacted)
             {
                 history.Compacted(watch, compacted.CompactRevision);
             }

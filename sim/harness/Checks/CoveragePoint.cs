@@ -176,7 +176,7 @@ public enum CoveragePoint
     /// <summary>A member that was removed, and a new one that was added with the same name and address.</summary>
     MemberReturned,
 
-    /// <summary>A member that was stopped by an operator, also to downgrade its directory.</summary>
+    /// <summary>A member that was stopped by an operator.</summary>
     Stopped,
 
     /// <summary>A member that was to be started without its directory.</summary>

@@ -76,7 +76,7 @@ public sealed record AdditionShares
     /// <summary>Leases with checkpoints, which are renewed while the leader changes. Clusters only.</summary>
     public int Checkpoints { get; init; } = 6;
 
-    /// <summary>Members that are stopped, and directories that are downgraded. Clusters only.</summary>
+    /// <summary>Members that are stopped. Clusters only.</summary>
     public int Stops { get; init; } = 10;
 
     /// <summary>A member that is started without its directory while others are down. Clusters only.</summary>

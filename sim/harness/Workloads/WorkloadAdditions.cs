@@ -161,7 +161,7 @@ internal static class WorkloadAdditions
         var before = faults.Count;
         if (draw.Chance("stops", added.Stops))
         {
-            Add(Draw(draw.Chance("downgrades", 50) ? FaultKind.Downgrade : FaultKind.Stop, 3_000));
+            Add(Draw(FaultKind.Stop, 3_000));
         }
 
         if (world.Members > 1 && draw.Chance("lost directory", added.LostDirectories))

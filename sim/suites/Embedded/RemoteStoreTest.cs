@@ -10,7 +10,6 @@ using Vigil.Sim.Harness.Clusters.Servers;
 using Vigil.Sim.Harness.Suites.Requests;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Testing;
-using KeyRange = Vigil.Core.KeyRange;
 
 namespace Vigil.Sim.Harness.Suites.Embedded;
 
@@ -65,7 +64,7 @@ internal sealed class RemoteStoreTest
             Expect("a result that was read from JSON", json, JsonSerializer.Serialize(copy));
             return json;
         }
-        catch (Exception e) when (e is StoreException or ArgumentException or Vigil.Embedded.WatchCompactedException)
+        catch (Exception e) when (e is StoreException or ArgumentException or WatchCompactedException)
         {
             return $"{e.GetType().Name}: {e.Message}";
         }

@@ -27,14 +27,10 @@ internal sealed class FailoverScenario(ModeledCluster cluster)
     public static async Task RunAsync(SimWorld world)
     {
         var options = new WorldOptions { Members = 3, HasPeerSecret = world.Choose("secret", 4) == 1 };
-        var hasEarlierLeader = !options.HasPeerSecret && world.Choose("earlier release", 3) == 1;
-        var cluster = await ClusterSteps.StartAsync(
-            world, options, plan => hasEarlierLeader ? plan with { PeerInterceptors = [new SingleRenewals()] } : plan);
-        var scenario = new FailoverScenario(cluster);
+        var scenario = new FailoverScenario(await ClusterSteps.StartAsync(world, options));
         if (world.Runs("renewals"))
         {
-            // A batch takes two rounds of forwarded calls if the leader reads only its first lease.
-            await scenario.RenewOverSlowLinksAsync(maxTrips: hasEarlierLeader ? 30 : 15);
+            await scenario.RenewOverSlowLinksAsync();
         }
 
         if (world.Runs("leader failure"))
@@ -63,7 +59,7 @@ internal sealed class FailoverScenario(ModeledCluster cluster)
     }
 
     /// <summary>The time to renew the leases of one stream must not grow with their number.</summary>
-    private async Task RenewOverSlowLinksAsync(int maxTrips)
+    private async Task RenewOverSlowLinksAsync()
     {
         var member = cluster.DrawAsked();
         var client = new Lease.LeaseClient(cluster.To(member));
@@ -81,7 +77,7 @@ internal sealed class FailoverScenario(ModeledCluster cluster)
         using var stream = client.LeaseKeepAlive();
         await RenewAllAsync();
         var roundTrips = (int)((cluster.Now - begin) / (2 * Latency));
-        cluster.Require(roundTrips <= maxTrips, Law.Timely, $"{leases.Count} renewals took {roundTrips} round trips");
+        cluster.Require(roundTrips <= 15, Law.Timely, $"{leases.Count} renewals took {roundTrips} round trips");
 
         var logEnd = cluster.Elected.Machine.Node?.Status.LogEnd;
         await RenewAllAsync();

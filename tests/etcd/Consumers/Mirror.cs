@@ -1,7 +1,6 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
-using Vigil.Client;
 
 namespace Vigil.Tests.Etcd.Consumers;
 

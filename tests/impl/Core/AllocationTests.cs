@@ -29,7 +29,7 @@ public sealed class AllocationTests
     [Fact]
     public void A_delivery_to_one_of_many_watchers_allocates_nothing()
     {
-        using var stream = _store.OpenStream(hasAllPrevious: false);
+        using var stream = _store.OpenStream();
         for (var i = 0; i < Keys; i++)
         {
             stream.Create(new WatchOptions { Range = All });
@@ -49,7 +49,7 @@ public sealed class AllocationTests
     public void A_catch_up_allocates_an_event_and_a_pair_for_each_change()
     {
         Fill();
-        using var stream = _store.OpenStream(hasAllPrevious: false);
+        using var stream = _store.OpenStream();
         stream.Create(new WatchOptions { Range = All, StartRevision = 1 });
         AssertEach(180, Keys, () => Assert.Equal(Keys, CountEvents(stream)));
     }

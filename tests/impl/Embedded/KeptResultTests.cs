@@ -60,7 +60,7 @@ public sealed class KeptResultTests : IDisposable
         var store = new WatchableStore();
         store.GrantLease(1, seconds: 60);
         using var stream = store.OpenStream();
-        stream.Create(new WatchOptions { Range = KeyRange.All });
+        stream.Create(new WatchOptions { Range = KeyRange.All, PrevKv = true });
         Assert.All(Puts(lease: 1), put => Check(store.Put(put).Value));
 
         Check(store.Range(new RangeOp(KeyRange.All)).Value);
@@ -68,7 +68,7 @@ public sealed class KeptResultTests : IDisposable
         Assert.All(store.FindLease(1)!.Keys, Check);
         Check(store.DeleteRange(DeleteAll).Value);
         Assert.All(store.ReadSnapshot().Value.Events, Check);
-        stream.Create(new WatchOptions { Range = KeyRange.All, StartRevision = 1 });
+        stream.Create(new WatchOptions { Range = KeyRange.All, StartRevision = 1, PrevKv = true });
         var events = new List<Event>();
         while (stream.TryRead(out var response))
         {

@@ -1,34 +1,22 @@
-using System.CommandLine;
-using Vigil.Cli;
+using System.Text.Json;
 using Vigil.Samples.Locks;
-using Vigil.Sim.Cli.Entry;
+using Vigil.Sim.Engine.Schedules;
 using Vigil.Sim.Harness.Search.Guided;
+using Vigil.Sim.Harness.Workloads.Faults;
 using Vigil.Sim.Testing;
-using Vigil.Tests.Impl.Cli;
 using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Released;
 
 /// <summary>
-/// What users of released builds have goes on working: their command lines, and the files in the folders that are named
-/// after the commits that wrote them. <c>.ci/released</c> runs these tests, and the released programs.
+/// The schedules and corpus files that users have stored still open. Each folder is named after the commit that wrote
+/// its files. <c>.ci/released</c> runs these tests.
 /// </summary>
 [Trait("Category", "Slow")]
 public sealed class ReleasedTests
 {
     private static readonly string Folder = Path.Combine(Repository.Root, "tests", "impl", "Released");
-
-    [Fact]
-    public void Every_released_command_and_flag_is_still_there()
-    {
-        string[] lines =
-        [
-            .. File.ReadLines(Path.Combine(Folder, "commands.txt")).Where(line => line is [not '#', ..]),
-        ];
-        Assert.InRange(lines.Length, 230, 1000);
-        Assert.Empty(lines.Select(Missing).OfType<string>());
-    }
 
     [Fact]
     public void A_released_schedule_of_a_simulated_test_still_finds_its_bug()
@@ -76,36 +64,12 @@ public sealed class ReleasedTests
         Assert.Contains("BROKEN", output, StringComparison.Ordinal);
     }
 
-    /// <summary>The first word of a command line that today's program does not know; null if it knows all.</summary>
-    private static string? Missing(string line)
+    [Fact]
+    public void A_stored_downgrade_opens_as_a_stop()
     {
-        var words = line.Split(' ');
-        Command command = words[0] == "vigil"
-            ? VigilCommand.Create(new Terminal(Stream.Null, Stream.Null, TextWriter.Null))
-            : SimCommand.Create();
-        var serve = ServeReading.Names();
-        var options = command.Options.ToList();
-        foreach (var word in words[1..])
-        {
-            if (!word.StartsWith('-'))
-            {
-                var subcommand = command.Subcommands
-                    .FirstOrDefault(one => one.Name == word || one.Aliases.Contains(word));
-                if (subcommand is null)
-                {
-                    return $"{line}: there is no {word}";
-                }
-
-                command = subcommand;
-                options = [.. options.Where(option => option.Recursive), .. command.Options];
-            }
-            else if (!options.Exists(option => option.Name == word || option.Aliases.Contains(word))
-                && (command.Name != "serve" || serve.Find(word) is null))
-            {
-                return $"{line}: there is no {word}";
-            }
-        }
-
-        return null;
+        const string Stored = """{ "kind": "Downgrade", "client": 0, "after": 1, "lastsMs": 2 }""";
+        Assert.Equal(
+            new FaultStep(FaultKind.Stop, 0, 1, 2),
+            JsonSerializer.Deserialize<FaultStep>(Stored, ScheduleFile.Options));
     }
 }

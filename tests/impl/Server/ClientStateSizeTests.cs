@@ -28,7 +28,7 @@ public sealed class ClientStateSizeTests
     public void Watches_hold_what_they_report(int keyBytes, bool isPrefix, int events) => AssertHolds(() =>
     {
         var store = new WatchableStore(new StoreOptions { WatchersBytesMax = Limit });
-        var stream = store.OpenStream(hasAllPrevious: false);
+        var stream = store.OpenStream();
         for (var i = 0; stream.Create(new WatchOptions { Range = RangeOf(i) }) is not null; i++)
         {
             Assert.True(stream.TryRead(out _));

@@ -91,7 +91,7 @@ public sealed class FaultOptionsTests
             : new WorldOptions { Keys = 1, Members = 3, RestsMs = 1500, ThinksMs = 300 };
 
         // Only a member that has run can be stopped, or lose anything.
-        var waitsMs = kind is FaultKind.Stop or FaultKind.Downgrade or FaultKind.LostDirectory ? 6000 : 0;
+        var waitsMs = kind is FaultKind.Stop or FaultKind.LostDirectory ? 6000 : 0;
         world = waitsMs > 0 ? world with { ThinksMs = 3000 } : world;
         foreach (var victim in victims)
         {

@@ -35,18 +35,9 @@ internal sealed class LeaderOperations(
             return await RenewHereAsync(ids, cancellationToken);
         }
 
-        var answer = await ForwardAsync(new LeaseCall(OfLease(ids[0])) { MoreIds = { ids[1..] } });
-        if (answer.MoreSeconds.Count == ids.Length - 1)
-        {
-            return [answer.Seconds, .. answer.MoreSeconds];
-        }
-
-        // The leader is of an earlier version, and has renewed only the first lease.
-        var others = await Task.WhenAll(ids.Skip(1).Select(id => ForwardAsync(OfLease(id))));
-        return [answer.Seconds, .. others.Select(static other => other.Seconds)];
-
-        Task<LeaseAnswer> ForwardAsync(LeaseCall call) =>
-            CallAsync(leader, (peer, to) => peer.RenewLeaseAsync(call, to), cancellationToken);
+        var call = new LeaseCall(OfLease(ids[0])) { MoreIds = { ids[1..] } };
+        var answer = await CallAsync(leader, (peer, to) => peer.RenewLeaseAsync(call, to), cancellationToken);
+        return [answer.Seconds, .. answer.MoreSeconds];
     }
 
     /// <inheritdoc cref="ICluster.FindLeaseAsync"/>
@@ -99,15 +90,8 @@ internal sealed class LeaderOperations(
             return;
         }
 
-        try
-        {
-            var call = new PromoteCall { Cluster = node.ClusterId, Check = new ReconfigCheck { Removed = removed } };
-            await CallAsync(leader, (peer, to) => peer.PromoteAsync(call, to), cancellationToken);
-        }
-        catch (RpcException e) when (e.Status.Detail == EtcdErrors.MemberNotFound.Message)
-        {
-            // The leader is of an earlier version, which only knows promotions and has not found a learner 0.
-        }
+        var call = new PromoteCall { Cluster = node.ClusterId, Check = new ReconfigCheck { Removed = removed } };
+        await CallAsync(leader, (peer, to) => peer.PromoteAsync(call, to), cancellationToken);
     }
 
     /// <inheritdoc cref="ICluster.MoveLeaderAsync"/>

@@ -11,8 +11,8 @@ namespace Vigil.Server.Node.Machine;
 /// </summary>
 /// <remarks>
 /// A lease's time is known from its grant or from a checkpoint, until the log says that it was renewed. It is counted
-/// from when this member applies the entry, so it is never less than the leader's. Earlier builds renew leases without
-/// an entry, so all times are forgotten after a term without a checkpoint.
+/// from when this member applies the entry, so it is never less than the leader's. A stored log can have terms whose
+/// leader renewed leases without an entry, so all times are forgotten after a term without a checkpoint.
 /// </remarks>
 /// <param name="store">The store with the leases.</param>
 /// <param name="grace">See <see cref="NodeOptions.LeaseGrace"/>.</param>

@@ -50,7 +50,7 @@ internal sealed class ClusterFaults(
             FaultKind.MemberChange => _members.ReplaceAsync(victim, stop),
             FaultKind.ChangeBesideMove => _members.ChangeBesideMoveAsync(fault, victim, stop),
             FaultKind.MemberReturn => _members.ReturnAsync(victim, stop),
-            FaultKind.Stop or FaultKind.Downgrade => _starts.StopAsync(fault, victim, stop),
+            FaultKind.Stop => _starts.StopAsync(fault, victim, stop),
             FaultKind.LostDirectory => _starts.LoseDirectoryAsync(fault, victim, stop),
             FaultKind.MistakenForce => _starts.ForceByMistakeAsync(fault, victim),
             FaultKind.ForcedCluster => _starts.ForceAsync(),

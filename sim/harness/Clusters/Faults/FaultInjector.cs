@@ -208,7 +208,7 @@ internal sealed class FaultInjector(
         FaultKind.MemberChange => CoveragePoint.MemberChange,
         FaultKind.ChangeBesideMove => CoveragePoint.ChangeBesideMove,
         FaultKind.MemberReturn => CoveragePoint.MemberReturned,
-        FaultKind.Stop or FaultKind.Downgrade => CoveragePoint.Stopped,
+        FaultKind.Stop => CoveragePoint.Stopped,
         FaultKind.LostDirectory => CoveragePoint.LostDirectory,
         FaultKind.MistakenForce or FaultKind.ForcedCluster => CoveragePoint.ForcedCluster,
         FaultKind.LowMemory => CoveragePoint.LowMemory,

@@ -23,7 +23,7 @@ internal sealed class StartFaults(ClusterHost cluster, HistoryRecorder history, 
     /// <summary>How often a member that refuses to start is started again, as a service manager would.</summary>
     private const int Starts = 4;
 
-    /// <summary>Stops a member as SIGTERM does, perhaps downgrades its directory, and starts it.</summary>
+    /// <summary>Stops a member as SIGTERM does, and starts it.</summary>
     public async Task StopAsync(FaultStep fault, MemberHost victim, CancellationToken stop)
     {
         if (victim is not { IsHeld: false, IsRunning: true, Node: { } node })
@@ -46,11 +46,6 @@ internal sealed class StartFaults(ClusterHost cluster, HistoryRecorder history, 
         }));
         await WithinAsync(victim.StopAsync());
         cluster.Kill(victim);
-        if (fault.Kind == FaultKind.Downgrade)
-        {
-            await DowngradeAsync(victim, crashesAfter: fault.Client == 0 ? null : fault.After);
-        }
-
         await process.WaitForEndAsync(fault.LastsMs, stop);
         Release(victim);
     }
@@ -193,33 +188,6 @@ internal sealed class StartFaults(ClusterHost cluster, HistoryRecorder history, 
         return (await disk.ListAsync()).Contains(FileNames.Identity)
             ? await new LogRecovery(disk, stopped.StorageIdentity, options).ReadAsync()
             : null;
-    }
-
-    private async Task DowngradeAsync(MemberHost stopped, int? crashesAfter)
-    {
-        history.Fault($"the directory of {stopped.Name} is downgraded", FaultEffect.Strikes, stopped.Name);
-        var tool = process.Scheduler.NewProcess($"downgrade of {stopped.Name}");
-        tool.OnFailure = process.OnFailure;
-        var (disk, refused) = (stopped.Disk, stopped.Disk.Refused);
-        var work = tool.Spawn("downgrade", async () =>
-        {
-            try
-            {
-                await DirectoryDowngrade.RunAsync(new SimDisk(tool, disk));
-            }
-            catch (Exception e) when (stopped.IsInjected(e, refused) || stopped.HasLostDirectory)
-            {
-                // The operator gives up, and the member must start nevertheless.
-            }
-        });
-        for (var step = 0; step < crashesAfter; step++)
-        {
-            await Task.Yield();
-        }
-
-        await (crashesAfter is null ? WithinAsync(work) : Task.CompletedTask);
-        tool.Kill();
-        disk.Crash(process.Scheduler.Choices);
     }
 
     /// <summary>Waits for the work of a process that may be killed meanwhile, or whose disk may hang.</summary>

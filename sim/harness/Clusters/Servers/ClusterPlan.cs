@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Grpc.Core.Interceptors;
 using Vigil.Core;
 using Vigil.Server;
 using Vigil.Server.Memory;
@@ -53,9 +52,6 @@ internal sealed record ClusterPlan(
 
     /// <summary>Whether the heap has no free memory that calls could borrow.</summary>
     public bool IsHeapFull { get; init; }
-
-    /// <summary>Intercept the calls that members send to each other.</summary>
-    public Interceptor[] PeerInterceptors { get; init; } = [];
 
     /// <summary>Whether authentication may be enabled.</summary>
     public bool HasUsers { get; init; }

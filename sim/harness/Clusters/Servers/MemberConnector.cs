@@ -16,6 +16,5 @@ internal sealed class MemberConnector(SimNetwork network, SimProcess process, Cl
 
     public CallInvoker Connect(Api.Member member) => network
         .Connect(process, new Uri(member.PeerURLs[0]).Host)
-        .Intercept(plan.PeerInterceptors)
         .Intercept(new ConnectionPace(process, plan.Node.TickInterval, plan.OnBroken));
 }

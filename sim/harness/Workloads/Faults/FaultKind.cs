@@ -138,13 +138,6 @@ public enum FaultKind
     [Fault(FaultScope.Recovery, FaultImpact.Outage)]
     Stop,
 
-    /// <summary>
-    /// An operator stops a member and converts its directory to format 1, which a crash may interrupt. The member
-    /// converts it back at its start.
-    /// </summary>
-    [Fault(FaultScope.Recovery, FaultImpact.Outage)]
-    Downgrade,
-
     /// <summary>A member is started with its usual flags on an empty directory, and later on its own again.</summary>
     [Fault(FaultScope.Recovery, FaultImpact.Outage)]
     LostDirectory,

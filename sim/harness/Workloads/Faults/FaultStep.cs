@@ -20,7 +20,8 @@ public sealed record Point(int Work, int Step);
 /// Its duration in milliseconds of virtual time, if it has one; for a clock jump, the distance, negative for
 /// backward.
 /// </param>
-public sealed record FaultStep(FaultKind Kind, int Client, int After, int LastsMs)
+public sealed record FaultStep(
+    [property: JsonConverter(typeof(FaultKindConverter))] FaultKind Kind, int Client, int After, int LastsMs)
 {
     /// <summary>Used in place of a client index: the server.</summary>
     public const int Server = -1;
