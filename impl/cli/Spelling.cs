@@ -1,3 +1,5 @@
+using Fastenshtein;
+
 namespace Vigil.Cli;
 
 /// <summary>Suggests corrections for unknown names. Also compiled into the simulator's command.</summary>
@@ -24,26 +26,6 @@ internal static class Spelling
 
     /// <summary>The Levenshtein distance.</summary>
     /// <returns>0 if the known name starts with the given one.</returns>
-    private static int Distance(string name, string known)
-    {
-        if (known.StartsWith(name, StringComparison.Ordinal))
-        {
-            return 0;
-        }
-
-        var row = Enumerable.Range(0, known.Length + 1).ToArray();
-        for (var i = 1; i <= name.Length; i++)
-        {
-            var diagonal = row[0];
-            row[0] = i;
-            for (var j = 1; j <= known.Length; j++)
-            {
-                var changed = diagonal + (name[i - 1] == known[j - 1] ? 0 : 1);
-                diagonal = row[j];
-                row[j] = Math.Min(changed, Math.Min(row[j], row[j - 1]) + 1);
-            }
-        }
-
-        return row[^1];
-    }
+    private static int Distance(string name, string known) =>
+        known.StartsWith(name, StringComparison.Ordinal) ? 0 : Levenshtein.Distance(name, known);
 }

@@ -146,6 +146,7 @@ public sealed partial class GatewayTests
     private static string Blurred(string line)
     {
         var blurred = Ports().Replace(Versions().Replace(Numbers().Replace(line, "$1\"N\""), "3.N"), "PORT");
+        blurred = SyntaxErrors().Replace(blurred, "\"malformed JSON\"");
         return Absent().Replace(LockKeys().Replace(blurred, "\"bG9jay…\""), "");
     }
 
@@ -172,6 +173,10 @@ public sealed partial class GatewayTests
 
     [GeneratedRegex(@"\b(127\.0\.0\.1|localhost):\d+\b")]
     private static partial Regex Ports();
+
+    /// <summary>The parsers of Go and .NET describe a syntax error with different words.</summary>
+    [GeneratedRegex("\"[^\"]*(in literal null|is an invalid JSON literal)[^\"]*\"")]
+    private static partial Regex SyntaxErrors();
 
     [GeneratedRegex("\"bG9jay[^\"]+\"")]
     private static partial Regex LockKeys();

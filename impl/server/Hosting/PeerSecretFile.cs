@@ -51,20 +51,12 @@ internal static class PeerSecretFile
     /// </summary>
     private static ReadOnlySpan<byte> WithoutMark(byte[] bytes)
     {
-        if (bytes is [0xef, 0xbb, 0xbf, ..])
-        {
-            return bytes.AsSpan(3);
-        }
+        using var reader = new StreamReader(new MemoryStream(bytes));
+        var text = reader.ReadToEnd();
 
-        var text = bytes switch
-        {
-            [0xff, 0xfe, ..] => Encoding.Unicode.GetString(bytes.AsSpan(2)),
-            [0xfe, 0xff, ..] => Encoding.BigEndianUnicode.GetString(bytes.AsSpan(2)),
-            _ => null,
-        };
-
-        // Random bytes may begin like this as well.
-        return text is not null && Ascii.IsValid(text) ? Encoding.ASCII.GetBytes(text) : bytes;
+        // Any other secret keeps its bytes, even if random bytes begin like UTF-16.
+        return Ascii.IsValid(text) ? Encoding.ASCII.GetBytes(text)
+            : bytes.AsSpan(bytes.StartsWith(Encoding.UTF8.Preamble) ? Encoding.UTF8.Preamble.Length : 0);
     }
 
     /// <summary>Checks the file's permissions.</summary>

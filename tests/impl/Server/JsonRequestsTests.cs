@@ -15,23 +15,23 @@ public sealed class JsonRequestsTests
 
     /// <summary>A recursive parser would overflow the stack and end the process.</summary>
     [Theory]
-    [InlineData("", "[", '[')]
-    [InlineData("", "{\"a\":", '{')]
-    [InlineData("", "[{\"key\":", '[')]
-    public async Task Excessively_nested_JSON_is_refused(string begin, string each, char last)
+    [InlineData("[")]
+    [InlineData("{\"a\":")]
+    [InlineData("[{\"key\":")]
+    public async Task Excessively_nested_JSON_is_refused(string each)
     {
-        var text = begin + string.Concat(Enumerable.Repeat(each, 500_000));
+        var text = string.Concat(Enumerable.Repeat(each, 500_000));
         var pipe = Pipe(MemoryPool<byte>.Shared);
         await pipe.Writer.WriteAsync(Encoding.UTF8.GetBytes(text));
         await pipe.Writer.CompleteAsync();
         var refusal = await Assert.ThrowsAsync<RpcException>(() => Read(pipe).NextAsync(isAlone: true, default));
-        Assert.Equal(
-            new Status(StatusCode.InvalidArgument, $"invalid character '{last}' exceeded max depth"), refusal.Status);
+        Assert.Equal(StatusCode.InvalidArgument, refusal.StatusCode);
+        Assert.Contains("depth of 64 has been exceeded", refusal.Status.Detail, StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData(JsonFaults.MaxDepth - 1, true)]
-    [InlineData(JsonFaults.MaxDepth, false)]
+    [InlineData(JsonRequests.MaxDepth - 1, true)]
+    [InlineData(JsonRequests.MaxDepth, false)]
     public async Task Unknown_fields_have_the_same_depth_limit(int depth, bool isTaken)
     {
         var pipe = Pipe(MemoryPool<byte>.Shared);
@@ -95,6 +95,14 @@ public sealed class JsonRequestsTests
         Assert.InRange(refusal.Status.Detail.Length, 100, 200);
     }
 
+    [Fact]
+    public async Task The_text_after_a_wrong_literal_is_not_repeated()
+    {
+        var refusal = await Assert.ThrowsAsync<RpcException>(() => ReadAsync($"[no{new string('x', 100_000)}]"));
+        Assert.Equal(StatusCode.InvalidArgument, refusal.StatusCode);
+        Assert.InRange(refusal.Status.Detail.Length, 20, 500);
+    }
+
     /// <summary>The stream stays open, and nothing else arrives that would wake the reader.</summary>
     [Fact]
     public async Task Messages_that_arrive_together_are_all_read_immediately()
@@ -145,7 +153,8 @@ public sealed class JsonRequestsTests
         Assert.False(next.IsCompleted);
         await pipe.Writer.WriteAsync(" x"u8.ToArray());
         var refusal = await Assert.ThrowsAsync<RpcException>(() => next);
-        Assert.Equal("invalid character 'x' after object key", refusal.Status.Detail);
+        Assert.Equal(StatusCode.InvalidArgument, refusal.StatusCode);
+        Assert.StartsWith("'x' is invalid after a property name", refusal.Status.Detail, StringComparison.Ordinal);
     }
 
     private static async Task<RangeRequest> ReadAsync(string text)

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.IO.Pipelines;
-using System.Text;
 using System.Text.Json;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
@@ -15,11 +14,15 @@ namespace Vigil.Server.Hosting.Gateway;
 /// <param name="maxBytes">The maximum size of a message in its binary format.</param>
 internal sealed class JsonRequests(PipeReader body, MessageDescriptor kind, long maxBytes)
 {
-    private static readonly JsonReaderOptions Several = new()
-    {
-        AllowMultipleValues = true,
-        MaxDepth = JsonFaults.MaxDepth,
-    };
+    /// <summary>
+    /// The maximum nesting depth, which bounds the stack of recursive parsers. Go's library allows 10,000.
+    /// </summary>
+    public const int MaxDepth = 64;
+
+    /// <summary>The parser's error for a wrong literal quotes the rest of the request, which can be large.</summary>
+    private const int MaxErrorLength = 500;
+
+    private static readonly JsonReaderOptions Several = new() { AllowMultipleValues = true, MaxDepth = MaxDepth };
 
     /// <summary>The longest text of a message: Base64 takes less than twice the space of the binary format.</summary>
     public static long MaxTextOf(long maxBytes) => 2 * maxBytes;
@@ -110,9 +113,11 @@ internal sealed class JsonRequests(PipeReader body, MessageDescriptor kind, long
                 return true;
             }
         }
-        catch (JsonException)
+        catch (JsonException e)
         {
-            throw Invalid(JsonFaults.OfText(Encoding.UTF8.GetString(text)));
+            throw Invalid(e.Message.Length <= MaxErrorLength
+                ? e.Message
+                : $"The JSON is invalid. LineNumber: {e.LineNumber} | BytePositionInLine: {e.BytePositionInLine}.");
         }
     }
 
