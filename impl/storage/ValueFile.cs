@@ -21,11 +21,11 @@ internal sealed class ValueFile(IDisk disk, IDiskFile file, long number, Action<
 
     public long Length { get; } = file.Length;
 
-    /// <summary>The pins that must be released before the file takes its next step towards being deleted.</summary>
-    public long? PinnedBelow { get; set; }
+    /// <summary>How far the file is on its way to deletion.</summary>
+    public DeletionStage Stage { get; set; }
 
-    /// <summary>Whether no manifest will ever name the file again.</summary>
-    public bool IsRetired { get; set; }
+    /// <summary>The pins with lower numbers must be released before the file leaves its stage.</summary>
+    public long PinnedBelow { get; set; }
 
     public void Read(long offset, Span<byte> buffer)
     {

@@ -71,7 +71,8 @@ internal sealed class ValueFiles(IDisk disk, AtomicFileWriter atomicWriter) : ID
     {
         lock (_gate)
         {
-            var files = _files.Values.Where(static file => !file.IsRetired).Select(static file => file.Number);
+            var files = _files.Values.Where(static file => file.Stage != DeletionStage.Retired)
+                .Select(static file => file.Number);
             return [.. files.Except(latest.Segments.Select(static state => state.Segment.Number))];
         }
     }
@@ -131,10 +132,7 @@ internal sealed class ValueFiles(IDisk disk, AtomicFileWriter atomicWriter) : ID
     /// <summary>Closes the files that nobody needs any more, and returns their names for deletion.</summary>
     /// <param name="latest">The latest manifest, which is durable.</param>
     /// <param name="pins">The pins of readers, and of those who flush.</param>
-    /// <remarks>
-    /// A file waits twice for the pins that are held: once for whoever flushed it, after which no later manifest names
-    /// it unless the latest does, and once for those who may have found it in the index until then.
-    /// </remarks>
+    /// <remarks>Each call moves a file on by at most one <see cref="DeletionStage"/>.</remarks>
     public IReadOnlyList<string> TakeUnused(Manifest latest, ReadPins pins)
     {
         var (oldest, next) = pins.Numbers;
@@ -144,17 +142,21 @@ internal sealed class ValueFiles(IDisk disk, AtomicFileWriter atomicWriter) : ID
         {
             foreach (var file in _files.Values.Where(file => !named.Contains(file.Number)))
             {
-                if (file.PinnedBelow is null || (!file.IsRetired && file.PinnedBelow <= oldest))
+                var isPinned = oldest < file.PinnedBelow;
+                switch (file.Stage)
                 {
-                    (file.IsRetired, file.PinnedBelow) = (file.PinnedBelow is not null, next);
-                }
-                else if (file.IsRetired && file.PinnedBelow <= oldest && !kept.Contains(file.Number))
-                {
-                    unused.Add(file);
-                }
-                else if (kept.Contains(file.Number))
-                {
-                    obsolete.Add(file.Number);
+                    case DeletionStage.InUse:
+                        (file.Stage, file.PinnedBelow) = (DeletionStage.Unnamed, next);
+                        break;
+                    case DeletionStage.Unnamed when !isPinned:
+                        (file.Stage, file.PinnedBelow) = (DeletionStage.Retired, next);
+                        break;
+                    case DeletionStage.Unnamed or DeletionStage.Retired when kept.Contains(file.Number):
+                        obsolete.Add(file.Number);
+                        break;
+                    case DeletionStage.Retired when !isPinned:
+                        unused.Add(file);
+                        break;
                 }
             }
 

@@ -32,13 +32,13 @@ internal static class Progress
                 new TaskDescriptionColumn(), new ProgressBarColumn(), new PercentageColumn(), new RemainingTimeColumn())
             .Start(context =>
             {
-                var task = context.AddTask(words.Things, maxValue: count);
-                return run((done, some) =>
+                var task = context.AddTask(words.Unit, maxValue: count);
+                return run((done, hits) =>
                 {
                     task.Value = done;
                     task.Description = string.Create(
                         CultureInfo.InvariantCulture,
-                        $"{done:n0} {words.Things}{(some == 0 ? "" : $", [red]{some:n0} {words.Some}[/]")}");
+                        $"{done:n0} {words.Unit}{(hits == 0 ? "" : $", [red]{hits:n0} {words.AfterHitCount}[/]")}");
                 });
             });
     }
@@ -46,15 +46,15 @@ internal static class Progress
     private static T ShowLines<T>(long count, ProgressLabels words, Func<Action<long, long>, T> run)
     {
         var last = TimeProvider.System.GetTimestamp();
-        return run((done, some) =>
+        return run((done, hits) =>
         {
             if (TimeProvider.System.GetElapsedTime(last) >= Between)
             {
                 last = TimeProvider.System.GetTimestamp();
                 Console.Error.WriteLine(string.Create(
                     CultureInfo.InvariantCulture,
-                    $"{done:n0} of {count:n0} {words.Things}, "
-                    + $"{(some == 0 ? words.None : $"{some:n0} {words.Some}")}"));
+                    $"{done:n0} of {count:n0} {words.Unit}, "
+                    + $"{(hits == 0 ? words.WithoutHits : $"{hits:n0} {words.AfterHitCount}")}"));
             }
         });
     }

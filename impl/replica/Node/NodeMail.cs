@@ -117,13 +117,17 @@ internal sealed class SuccessorQuestion : Waiter<ulong>, INodeMail;
 /// Asks whether the voters may change; answered with the refusal, or null. Without any member given, a new voter is to
 /// be added.
 /// </summary>
-/// <param name="removed">The voter to remove; 0 for none.</param>
-/// <param name="promoted">The learner to promote; 0 for none.</param>
-internal sealed class ReconfigQuestion(ulong removed = 0, ulong promoted = 0) : Waiter<EtcdError?>, INodeMail
+internal sealed class ReconfigQuestion : Waiter<EtcdError?>, INodeMail
 {
-    public ulong Removed => removed;
+    /// <summary>The voter to remove; null for none.</summary>
+    public ulong? Removed { get; private init; }
 
-    public ulong Promoted => promoted;
+    /// <summary>The learner to promote; null for none.</summary>
+    public ulong? Promoted { get; init; }
+
+    /// <summary>The question of a peer's check, in which the ID 0 stands for no member.</summary>
+    public static ReconfigQuestion Of(Api.Peers.ReconfigCheck check) =>
+        new() { Removed = check.Removed == 0 ? null : check.Removed };
 }
 
 /// <summary>

@@ -18,29 +18,34 @@ internal static class TestCompletion
 
     /// <summary>Waits for the result of a method. A result that can't be awaited is ignored.</summary>
     /// <exception cref="NotSupportedException">The result can be awaited, but its type is not supported.</exception>
-    public static async Task AwaitAsync(object? result)
-    {
-        if (result is ValueTask value)
-        {
-            await value;
-        }
-        else if ((result as Task ?? TaskOf(result)) is { } task)
-        {
-            await task;
-        }
-    }
+    public static async Task AwaitAsync(object? result) => await (TaskOf(result) ?? Task.CompletedTask);
 
-    private static Task? TaskOf(object? result)
+    /// <returns>Null if the result can't be awaited.</returns>
+    private static Task? TaskOf(object? result) => result switch
     {
-        var type = result?.GetType();
-        var kind = type is { IsGenericType: true } ? type.GetGenericTypeDefinition() : type;
-        return kind == typeof(ValueTask<>) ? type?.GetMethod("AsTask")?.Invoke(result, null) as Task
+        null => null,
+        Task task => task,
+        ValueTask value => value.AsTask(),
+        _ => TaskOf(result, result.GetType()),
+    };
 
-            // By name, because each test assembly brings its own FSharp.Core. An F# async only runs when it is started.
-            : kind?.FullName == $"{FSharpAsync}`1"
-            ? kind.Assembly.GetType(FSharpAsync)?.GetMethod("StartAsTask")
-                ?.MakeGenericMethod(type?.GenericTypeArguments ?? []).Invoke(null, [result, null, null]) as Task
-            : type?.GetMethod(nameof(Task.GetAwaiter), []) is null ? null
+    private static Task? TaskOf(object result, Type type)
+    {
+        var definition = type.IsGenericType ? type.GetGenericTypeDefinition() : type;
+        if (definition == typeof(ValueTask<>))
+        {
+            return type.GetMethod(nameof(ValueTask.AsTask))?.Invoke(result, null) as Task;
+        }
+
+        // By name, because each test assembly brings its own FSharp.Core. An F# async only runs when it is started.
+        if (definition.FullName == $"{FSharpAsync}`1")
+        {
+            var start = type.Assembly.GetType(FSharpAsync)?.GetMethod("StartAsTask");
+            return start?.MakeGenericMethod(type.GenericTypeArguments).Invoke(null, [result, null, null]) as Task;
+        }
+
+        return type.GetMethod(nameof(Task.GetAwaiter), []) is null
+            ? null
             : throw new NotSupportedException($"The test returns a {type}, which is not supported: return a Task.");
     }
 }

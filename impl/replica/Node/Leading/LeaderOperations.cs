@@ -84,13 +84,14 @@ internal sealed class LeaderOperations(
 
         // Waits until an election is over.
         await reads.ConfirmAsync(cancellationToken);
+        var check = new ReconfigCheck { Removed = removed };
         if (OtherLeader() is not { } leader)
         {
-            await CheckHereAsync(new ReconfigQuestion(removed), cancellationToken);
+            await CheckHereAsync(ReconfigQuestion.Of(check), cancellationToken);
             return;
         }
 
-        var call = new PromoteCall { Cluster = node.ClusterId, Check = new ReconfigCheck { Removed = removed } };
+        var call = new PromoteCall { Cluster = node.ClusterId, Check = check };
         await CallAsync(leader, (peer, to) => peer.PromoteAsync(call, to), cancellationToken);
     }
 
@@ -168,7 +169,7 @@ internal sealed class LeaderOperations(
             throw EtcdErrors.MemberNotLearner.ToException();
         }
 
-        await CheckHereAsync(new ReconfigQuestion(promoted: id), cancellationToken);
+        await CheckHereAsync(new ReconfigQuestion { Promoted = id }, cancellationToken);
         await changes.PromoteAsync(id, cancellationToken);
     }
 

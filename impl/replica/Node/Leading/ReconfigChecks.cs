@@ -17,14 +17,8 @@ internal sealed class ReconfigChecks(RaftNode raft, NodeOptions options)
 {
     private readonly Queue<ReconfigQuestion> _waiting = new();
 
-    /// <summary>The tick since which the first question is examined.</summary>
-    private long _since;
-
-    /// <summary>The index of the entry that was appended for the first question; 0 before.</summary>
-    private long _entry;
-
-    /// <summary>How much of the log the learner to promote had when that entry was appended.</summary>
-    private long _learned;
+    /// <summary>The empty entry for the first question; null until it is appended.</summary>
+    private Probe? _probe;
 
     /// <summary>
     /// The membership for which a change was allowed last, and the tick of that answer. Another one has to wait until
@@ -41,14 +35,13 @@ internal sealed class ReconfigChecks(RaftNode raft, NodeOptions options)
     {
         while (_waiting.TryPeek(out var question))
         {
-            _since = _entry == 0 ? ticks : _since;
             if (!question.Task.IsCompleted && !TryAnswer(question, ticks))
             {
                 return;
             }
 
             _waiting.Dequeue();
-            _entry = 0;
+            _probe = null;
         }
     }
 
@@ -59,9 +52,9 @@ internal sealed class ReconfigChecks(RaftNode raft, NodeOptions options)
             return question.TrySetResult(EtcdErrors.LeaderChanged);
         }
 
-        if (_entry == 0)
+        if (_probe is null)
         {
-            if (!IsCaughtUp(question.Promoted))
+            if (question.Promoted is { } learner && !IsCaughtUp(learner))
             {
                 return question.TrySetResult(EtcdErrors.LearnerNotReady);
             }
@@ -72,11 +65,11 @@ internal sealed class ReconfigChecks(RaftNode raft, NodeOptions options)
                 return false;
             }
 
-            (_entry, _learned) = (raft.Log.Last, raft.ProgressOf(question.Promoted)?.Match ?? 0);
+            _probe = new Probe(raft.Log.Last, ticks, question.Promoted is { } id ? raft.ProgressOf(id)?.Match : null);
         }
 
-        var refusal = FindRefusal(question);
-        if (refusal is not null && ticks < _since + options.ElectionTicks)
+        var refusal = FindRefusal(question, _probe);
+        if (refusal is not null && ticks < _probe.Tick + options.ElectionTicks)
         {
             return false;
         }
@@ -85,37 +78,40 @@ internal sealed class ReconfigChecks(RaftNode raft, NodeOptions options)
         return question.TrySetResult(refusal);
     }
 
-    private EtcdError? FindRefusal(ReconfigQuestion question)
+    private EtcdError? FindRefusal(ReconfigQuestion question, Probe probe)
     {
-        // The learner may be a little behind, but it must be catching up.
-        var isLearning = raft.ProgressOf(question.Promoted)?.Match > _learned || HasEntry(question.Promoted);
-        if (question.Promoted != 0 && !isLearning)
+        if (question.Promoted is { } learner && !IsLearning(learner, probe))
         {
             return EtcdErrors.LearnerNotReady;
         }
 
         // A single member may always add a second one, or the cluster could never grow. Nothing is committed until the
         // second member has started.
-        var voters = raft.Conf.Voters;
-        List<ulong> after = [.. voters.Where(voter => voter != question.Removed)];
-        if (question.Removed == 0)
+        var (voters, grows) = (raft.Conf.Voters, question.Removed is null);
+        if (grows && voters.Count == 1)
         {
-            after.Add(question.Promoted);
+            return null;
         }
 
-        var writing = after.Count(voter => voter == question.Promoted ? isLearning : HasEntry(voter));
-        return (voters.Count == 1 && question.Removed == 0) || writing >= Majority.Of(after.Count)
-            ? null
-            : EtcdErrors.Unhealthy;
+        // A promoted learner can write, but a new voter has not started yet.
+        List<ulong> staying = [.. voters.Where(voter => voter != question.Removed)];
+        var writing = staying.Count(voter => HasStored(voter, probe)) + (question.Promoted is null ? 0 : 1);
+        return writing >= Majority.Of(staying.Count + (grows ? 1 : 0)) ? null : EtcdErrors.Unhealthy;
     }
 
-    /// <summary>Whether a member has stored the entry; false for 0, a new member.</summary>
-    private bool HasEntry(ulong member) => member == raft.Id || raft.ProgressOf(member)?.Match >= _entry;
+    private bool HasStored(ulong member, Probe probe) =>
+        member == raft.Id || raft.ProgressOf(member)?.Match >= probe.Index;
 
-    /// <summary>
-    /// Whether a learner may become a voter: like in etcd, it must have nine tenths of the leader's log. Also true for
-    /// 0, which is no learner.
-    /// </summary>
-    private bool IsCaughtUp(ulong learner) => learner == 0
-        || (raft.ProgressOf(learner) is { } progress && progress.Match * 10 >= raft.Log.Last * 9);
+    /// <summary>Whether a learner is catching up. It may still be a little behind.</summary>
+    private bool IsLearning(ulong learner, Probe probe) =>
+        raft.ProgressOf(learner)?.Match > probe.LearnerMatch || HasStored(learner, probe);
+
+    /// <summary>Whether a learner has nine tenths of the leader's log, as etcd requires of a new voter.</summary>
+    private bool IsCaughtUp(ulong learner) => raft.ProgressOf(learner)?.Match * 10 >= raft.Log.Last * 9;
+
+    /// <summary>An empty entry, which shows who can write.</summary>
+    /// <param name="Index">The entry's index.</param>
+    /// <param name="Tick">The tick at which it was appended.</param>
+    /// <param name="LearnerMatch">How much of the log the learner to promote had then; null without a learner.</param>
+    private sealed record Probe(long Index, long Tick, long? LearnerMatch);
 }

@@ -156,7 +156,7 @@ internal sealed class PeerService(ClusterNode node, bool isOpen) : Peer.PeerBase
         RequireOpen();
         Check(request.Cluster);
         await (request.Check is { } check
-            ? node.Leader.CheckHereAsync(new ReconfigQuestion(check.Removed), context.CancellationToken)
+            ? node.Leader.CheckHereAsync(ReconfigQuestion.Of(check), context.CancellationToken)
             : node.Leader.PromoteHereAsync(request.Id, context.CancellationToken));
         return new PromoteAnswer();
     }

@@ -16,15 +16,20 @@ internal static class OptionalTls
     /// <param name="addTls">Adds the TLS middleware to the endpoint.</param>
     public static void Use(ListenOptions listen, TimeProvider time, Action addTls)
     {
-        ConnectionDelegate afterTls = static _ => Task.CompletedTask;
-        listen.Use(withTls => async connection =>
+        // The pipeline is: the switch, TLS, and HTTP. Kestrel builds it from the end, and passes each part the one
+        // that follows it. So the last callback has recorded the HTTP part by the time that the switch is built.
+        ConnectionDelegate? http = null;
+        listen.Use(tls => Switch(tls, http ?? throw new InvalidOperationException("HTTP is not built yet."), time));
+        addTls();
+        listen.Use(next => http = next);
+    }
+
+    private static ConnectionDelegate Switch(ConnectionDelegate tls, ConnectionDelegate http, TimeProvider time) =>
+        async connection =>
         {
             if (await FirstBytes.AreAsync(connection, Handshake, time) is { } isTls)
             {
-                await (isTls ? withTls(connection) : afterTls(connection));
+                await (isTls ? tls : http)(connection);
             }
-        });
-        addTls();
-        listen.Use(next => afterTls = next);
-    }
+        };
 }
