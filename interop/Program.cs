@@ -2,7 +2,6 @@ using Vigil.Interop.Differential;
 using Vigil.Interop.Fuzz;
 using Vigil.Interop.Heap;
 using Vigil.Interop.Kubernetes;
-using Vigil.Interop.Soak;
 
 switch (args)
 {
@@ -17,8 +16,6 @@ switch (args)
         return 0;
     case ["kubernetes", var url, var certificate, var token]:
         return await KubernetesCommand.RunAsync(url, certificate, token);
-    case ["soak", .. var rest]:
-        return await SoakCommand.Create().Parse(rest).InvokeAsync();
     default:
         Console.Error.WriteLine(
             """
@@ -27,7 +24,6 @@ switch (args)
               fuzz <vigil> [--messages N] [--seed S] [--from K]     sends almost valid messages to both ports
               heap <vigil> [--cases N] [--seed S]                   fills stores and servers under a heap limit
               kubernetes <url> <certificate> <token>                the client of .ci/kubernetes
-              soak [--members 3] [--rounds 20] [--help]             kills members while clients work
             <vigil> is the program, or vigil.dll.
             """);
         return 2;

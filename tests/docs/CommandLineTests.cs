@@ -28,7 +28,7 @@ public sealed class CommandLineTests
     [InlineData("dotnet build -c Release impl/nowhere", "impl/nowhere")]
     [InlineData("dotnet add package Vigil.Nowhere", "Vigil.Nowhere")]
     [InlineData("dotnet run --fast --project sim", "--fast")]
-    [InlineData("dotnet run -c Release --project interop -- soak --membres 3", "--membres")]
+    [InlineData("dotnet run -c Release --project interop -- heap vigil --casse 3", "--casse")]
     [InlineData("dotnet artifacts/bin/Vigil.Cli/release/vigil.dll serve --data /x", "--data")]
     [InlineData("vigil serve --data-directory /x", "--data-directory")]
     [InlineData("vigil put a b --prefix", "--prefix")]

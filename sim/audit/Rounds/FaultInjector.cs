@@ -13,11 +13,30 @@ namespace Vigil.Sim.Audit.Rounds;
 internal sealed class FaultInjector(
     AuditPlan story, AuditServers servers, RoundClients clients, HistoryRecorder history)
 {
+    /// <summary>How long a cluster may take to accept writes again: far longer than an election takes.</summary>
+    private static readonly TimeSpan RecoveryTimeout = TimeSpan.FromSeconds(60);
+
     private readonly bool[] _isAway = new bool[servers.Count];
 
     /// <summary>Injects all faults; completes when everything is healed.</summary>
     /// <exception cref="AuditException">A member does not come back.</exception>
-    public Task RunAsync() => Task.WhenAll(story.Faults.Select(RunAsync));
+    public Task RunAsync() => story.IsSoak ? RunInTurnAsync() : Task.WhenAll(story.Faults.Select(RunAsync));
+
+    private async Task RunInTurnAsync()
+    {
+        foreach (var fault in story.Faults)
+        {
+            await RunAsync(fault);
+            var begin = TimeProvider.System.GetTimestamp();
+            while (!(await clients.PutAllAsync()).IsOk)
+            {
+                if (servers.Complaint() is not null || TimeProvider.System.GetElapsedTime(begin) > RecoveryTimeout)
+                {
+                    throw new AuditException($"No write was acknowledged after a fault of the kind {fault.Kind}.");
+                }
+            }
+        }
+    }
 
     private async Task RunAsync(AuditFault fault)
     {
@@ -55,7 +74,7 @@ internal sealed class FaultInjector(
 
         switch (fault.Kind)
         {
-            case AuditFaultKind.Kill or AuditFaultKind.KillAll:
+            case AuditFaultKind.Kill or AuditFaultKind.KillAll or AuditFaultKind.KillTwice:
                 await KillAsync(members, fault);
                 break;
             case AuditFaultKind.Pause:
@@ -85,14 +104,26 @@ internal sealed class FaultInjector(
 
     private async Task KillAsync(int[] members, AuditFault fault)
     {
-        var killing = members.Select(servers.KillAsync).ToArray();
         Array.ForEach(members, member => _isAway[member] = true);
-        Note($"SIGKILL to {Names(members)}", FaultEffect.Replaces, members);
-        await Task.WhenAll(killing);
+        await SendKillAsync(members);
+        var starting = fault.Kind == AuditFaultKind.KillTwice ? servers.RestartAsync(members[0]) : null;
         await WaitForEndAsync(fault);
+        if (starting is not null)
+        {
+            await SendKillAsync(members);
+            await starting;
+        }
+
         await Task.WhenAll(members.Select(servers.RestartAsync));
         Array.ForEach(members, member => _isAway[member] = false);
         Note($"{Names(members)} is available again", FaultEffect.Strikes, members);
+    }
+
+    private Task SendKillAsync(int[] members)
+    {
+        var killing = Task.WhenAll(members.Select(servers.KillAsync));
+        Note($"SIGKILL to {Names(members)}", FaultEffect.Replaces, members);
+        return killing;
     }
 
     private async Task PauseAsync(int member, AuditFault fault)

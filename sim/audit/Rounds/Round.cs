@@ -30,8 +30,7 @@ internal sealed class Round
         _history = lane.NewHistory();
         _seen = _history.Finish(null, converged: false);
         _fail = Fail;
-        _clients = new RoundClients(
-            story, servers, first, options.Driver, lane, _history, (law, text) => _fail(law, text));
+        _clients = new RoundClients(story, servers, first, lane, _history, (law, text) => _fail(law, text));
     }
 
     /// <summary>Runs a round.</summary>
@@ -85,7 +84,14 @@ internal sealed class Round
         var verdict = new HistoryOracle(new OracleOptions { SingleMember = _servers.Count == 1 }).Judge(history);
         if (verdict.IsUndecided)
         {
-            _notes.Add("No order of the writes was found: too many have an unknown outcome.");
+            // A soak test is one long round, so it would otherwise pass without a verdict.
+            var findings = _story.IsSoak ? _complaints : _notes;
+            findings.Add("No order of the writes was found: too many have an unknown outcome.");
+        }
+
+        if (_story.IsSoak && final is not null && LostPuts.Count(history) is > 0 and var lost)
+        {
+            Fail(Law.Reliable, $"No watch from the first revision delivered {lost} acknowledged puts.");
         }
 
         return new RoundResult(
@@ -102,7 +108,7 @@ internal sealed class Round
     {
         try
         {
-            await (_options.Driver?.RunAsync(_clients, _history) ?? RunStoryAsync());
+            await RunStoryAsync();
         }
         catch (AuditException failure)
         {
@@ -121,11 +127,9 @@ internal sealed class Round
         var work = _clients.RunAsync();
 
         // After the time limit, the faults still have to be ended.
-        if (await Task.WhenAny(work, Task.Delay(TimeSpan.FromSeconds(_story.SecondsMax))) != work)
-        {
-            _clients.Stop();
-        }
-
+        await (_story.IsSoak ? Task.WhenAny(faults)
+            : Task.WhenAny(work, Task.Delay(TimeSpan.FromSeconds(_story.SecondsMax))));
+        _clients.Stop();
         _clients.Hurry();
         await Task.WhenAll(work, faults);
     }

@@ -38,7 +38,6 @@ internal sealed class RoundClients : IAsyncDisposable
     /// <param name="story">The story with their scripts.</param>
     /// <param name="servers">The servers to connect to.</param>
     /// <param name="first">The member that each client connects to first.</param>
-    /// <param name="driver">Creates the connections of the story's clients; null for the default options.</param>
     /// <param name="lane">The thread that they run on.</param>
     /// <param name="history">Records what they observe.</param>
     /// <param name="fail">Called for violations that the history does not show.</param>
@@ -46,7 +45,6 @@ internal sealed class RoundClients : IAsyncDisposable
         AuditPlan story,
         AuditServers servers,
         IReadOnlyList<int> first,
-        IRoundDriver? driver,
         Lane lane,
         HistoryRecorder history,
         Action<Law, string> fail)
@@ -77,8 +75,7 @@ internal sealed class RoundClients : IAsyncDisposable
             [
                 .. Enumerable.Range(place, count).Select(i => servers.UrlFor(name, i % servers.Count)),
             ];
-            var isOfStory = number < story.Clients.Count;
-            var connected = driver is not null && isOfStory ? driver.Connect(number, urls) : Connect(client, urls);
+            var connected = Connect(client, urls);
             var stream = GrpcChannel.ForAddress(urls[0], new GrpcChannelOptions
             {
                 HttpHandler = new SocketsHttpHandler { UseProxy = false },
@@ -103,9 +100,6 @@ internal sealed class RoundClients : IAsyncDisposable
     /// <summary>Runs the scripts of all clients.</summary>
     public Task RunAsync() =>
         Task.WhenAll(_all.Select((client, i) => _lane.Spawn("client", () => RunAsync(client, i))));
-
-    /// <summary>Runs one step on one of the story's clients.</summary>
-    public Task TakeAsync(int client, ScriptStep step) => _all[client].TakeAsync(step);
 
     /// <summary>Stops the clients after their current steps.</summary>
     public void Stop() => _isOver = true;
@@ -173,6 +167,7 @@ internal sealed class RoundClients : IAsyncDisposable
             AttemptsMax = 40,
             BackoffMax = TimeSpan.FromMilliseconds(100),
             RequireLeader = client.RequiresLeader,
+            MergeWatches = client.MergesWatches,
         },
         new VigilChannelOptions
         {
@@ -203,6 +198,17 @@ internal sealed class RoundClients : IAsyncDisposable
         }
 
         _begun[(number, steps.Count)].TrySetResult();
+        while (_story.IsSoak && !_isOver)
+        {
+            // Each watch keeps its events until the end, so no further ones are started.
+            foreach (var step in steps.Where(static step => WatchesOf(step) == 0))
+            {
+                await RepeatAsync(client, step);
+            }
+
+            // A script without a call would never let other work run.
+            await Task.Delay(1);
+        }
     }
 
     private static int WatchesOf(AuditStep step) => step.Do switch

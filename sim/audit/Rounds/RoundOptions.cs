@@ -23,7 +23,4 @@ internal sealed record RoundOptions
     /// The interval in milliseconds after which an idle watch receives a progress notification; 0 when unknown.
     /// </summary>
     public int ProgressMs { get; init; }
-
-    /// <summary>Chooses the steps and faults; null to run the story's scripts and faults.</summary>
-    public IRoundDriver? Driver { get; init; }
 }

@@ -49,6 +49,9 @@ internal enum AuditFaultKind
     /// <summary>SIGKILL to all members at once.</summary>
     KillAll,
 
+    /// <summary>SIGKILL and a restart, and both again after the duration, while the member is starting.</summary>
+    KillTwice,
+
     /// <summary>SIGSTOP, followed by SIGCONT after the duration.</summary>
     Pause,
 

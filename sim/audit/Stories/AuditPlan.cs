@@ -16,6 +16,12 @@ internal sealed record AuditPlan(
     /// <summary>The time limit for the clients in seconds, after which they only finish their current step.</summary>
     public int SecondsMax { get; init; } = 60;
 
+    /// <summary>
+    /// Whether the faults occur in turn, with an acknowledged write after each. The clients then repeat their scripts
+    /// until the last fault has ended, regardless of <see cref="SecondsMax"/>.
+    /// </summary>
+    public bool IsSoak { get; init; }
+
     /// <summary>The story's origin or subject; may be empty.</summary>
     public string Title { get; init; } = "";
 
@@ -42,6 +48,9 @@ internal sealed record AuditClient(IReadOnlyList<AuditStep> Steps)
 
     /// <summary>Whether it requires a leader, so that members without one refuse its requests immediately.</summary>
     public bool RequiresLeader { get; init; }
+
+    /// <summary>Whether its watches share watches on the server.</summary>
+    public bool MergesWatches { get; init; }
 
     /// <summary>Whether it never connects to another member.</summary>
     public bool KnowsOne { get; init; }

@@ -23,6 +23,14 @@ internal static class AuditPlanGenerator
     public static AuditPlan Draw(int seed, int round, int members, Focus focus, int seconds, bool isOurs)
     {
         var random = new StoryRandom(unchecked(((ulong)seed * 1_000_003) + (ulong)round));
+        var title = $"seed {seed}, round {round}";
+        if (focus == Focus.Soak)
+        {
+            return isOurs
+                ? SoakPlans.Draw(random, members, seconds) with { Title = $"{title}, {focus}" }
+                : throw new AuditException("--focus soak kills members, so it can't be used with --endpoints.");
+        }
+
         if (focus == Focus.Any)
         {
             focus = Each[random.Next(Each.Length)];
@@ -69,7 +77,7 @@ internal static class AuditPlanGenerator
         {
             Settings = settings,
             SecondsMax = focus == Focus.Members ? 3 * seconds : 2 * seconds,
-            Title = $"seed {seed}, round {round}, {focus}",
+            Title = $"{title}, {focus}",
         };
     }
 

@@ -22,4 +22,7 @@ internal enum Focus
 
     /// <summary>Three members with partitions, pauses, kills, snapshots and operators' requests.</summary>
     Members,
+
+    /// <summary>One kill or pause after another, while clients work at full speed. Used only on request.</summary>
+    Soak,
 }

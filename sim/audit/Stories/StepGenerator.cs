@@ -48,6 +48,37 @@ internal sealed class StepGenerator(StoryRandom random, Focus focus, int seconds
         };
     }
 
+    /// <summary>Draws a long script without rests, which starts with a watch on the whole history.</summary>
+    public AuditStep[] SoakScript() =>
+    [
+        Once(new WatchStep(0, Keys, int.MaxValue) { PrevKv = true, ProgressNotify = true }),
+        .. Enumerable.Range(0, 2_000).Select(_ => new AuditStep(OfSoak()) { PauseMs = random.Next(4) }),
+    ];
+
+    private ScriptStep OfSoak() => random.Next(1_000) switch
+    {
+        < 5 => new CompactStep(random.Chance(10) ? random.Next(-1, 20) : random.Next(300, 3_000)),
+        < 11 => Watch() with
+        {
+            Resync = random.Chance(25),
+            SnapshotFirst = random.Chance(10),
+            FromLast = random.Chance(10),
+            CrashAfter = random.Chance(20) ? random.Next(1, 400) : 0,
+        },
+        < 12 => Stream(),
+        < 14 => new StopWatchStep(1 + random.Next(8)),
+        < 27 => new GrantStep(random.Next(2, 6)),
+        < 37 => new KeepAliveStep(1 + random.Next(2)),
+        < 39 => new RevokeStep(1 + random.Next(2)),
+        < 60 => new PutStep(random.Next(Keys), random.Chance(40)) { Lease = 1 },
+        < 90 => new TxnStep(random.Next(Keys), (TxnCondition)random.Next(4), Some(), Some(), random.Chance(30))
+        {
+            ReadsBack = random.Next(40),
+        },
+        < 180 => new SleepStep(random.Next(1, 20)),
+        _ => Plain(),
+    };
+
     private AuditStep OfWatch() => random.Next(10) switch
     {
         < 3 => Once(Watch()),

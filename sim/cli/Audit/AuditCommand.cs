@@ -20,8 +20,8 @@ internal static class AuditCommand
 
     private static readonly Option<Focus> About = new("--focus")
     {
-        Description = "The area that the clients and faults concentrate on: watch, progress, compaction, lease or "
-            + "members. By default, the area changes from round to round.",
+        Description = "The area that the clients and faults concentrate on: watch, progress, compaction, lease, "
+            + "members or soak. By default, the area changes from round to round.",
         HelpName = "area",
     };
 
@@ -48,7 +48,7 @@ internal static class AuditCommand
     private static readonly Option<int> RoundSeconds = new("--round-seconds")
     {
         Description = "The approximate length of a round, in seconds, up to 60. The default is 7 for a cluster with "
-            + "the focus lease or members, and 3 otherwise.",
+            + "the focus lease or members, 28 for the focus soak, and 3 otherwise.",
     };
 
     private static readonly Option<int> ShrinkSeconds = new("--shrink-seconds")
@@ -89,7 +89,8 @@ internal static class AuditCommand
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken stop)
     {
-        var target = TargetOptions.Read(parsed);
+        var onlyKills = parsed.GetValue(About) == Focus.Soak && parsed.GetValue(Members) == 1;
+        var target = TargetOptions.Read(parsed, onlyKills);
         if (parsed.GetValue(Members) is < 0 or > 9 || parsed.GetValue(Rounds) < 0 || parsed.GetValue(Seconds) < 0
             || parsed.GetValue(RoundSeconds) is < 0 or > 60 || parsed.GetValue(ShrinkSeconds) < 0)
         {

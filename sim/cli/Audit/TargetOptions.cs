@@ -84,8 +84,10 @@ internal static class TargetOptions
     }
 
     /// <summary>Returns the target that the options select.</summary>
+    /// <param name="parsed">The command line.</param>
+    /// <param name="onlyKills">Whether all faults are kills of a single member, which work on every system.</param>
     /// <exception cref="AuditException">The options select no target, several, or one that does not exist.</exception>
-    public static AuditTarget Read(ParseResult parsed)
+    public static AuditTarget Read(ParseResult parsed, bool onlyKills = false)
     {
         var endpoints = (parsed.GetValue(Endpoints) ?? []).SelectMany(text => text.Split(',')).ToArray();
         ServerProgram?[] programs =
@@ -111,7 +113,7 @@ internal static class TargetOptions
             IsStrict = parsed.GetValue(Strict),
             Except = Laws(parsed.GetValue(Except) ?? []),
         };
-        if (endpoints.Length == 0 && !OperatingSystem.IsLinux())
+        if (endpoints.Length == 0 && !onlyKills && !OperatingSystem.IsLinux())
         {
             throw new AuditException(
                 "The audit can start, pause and partition servers only on Linux. Start the servers yourself, and "

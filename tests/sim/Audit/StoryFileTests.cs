@@ -20,6 +20,18 @@ public sealed class StoryFileTests
     }
 
     [Fact]
+    public void A_soak_test_kills_and_pauses_in_every_way_and_survives_a_round_trip()
+    {
+        var text = StoryFile.Write(AuditPlanGenerator.Draw(7, 0, 0, Focus.Soak, 0, isOurs: true));
+        var story = StoryFile.Parse(text, "x");
+        Assert.True(story.IsSoak);
+        Assert.Equal(
+            [AuditFaultKind.Kill, AuditFaultKind.KillAll, AuditFaultKind.KillTwice, AuditFaultKind.Pause],
+            story.Faults.Select(fault => fault.Kind).Distinct().Order());
+        Assert.Throws<AuditException>(() => AuditPlanGenerator.Draw(7, 0, 3, Focus.Soak, 0, isOurs: false));
+    }
+
+    [Fact]
     public void A_seed_determines_the_story() => Assert.Equal(
         StoryFile.Write(AuditPlanGenerator.Draw(3, 5, 0, Focus.Any, 3, isOurs: true)),
         StoryFile.Write(AuditPlanGenerator.Draw(3, 5, 0, Focus.Any, 3, isOurs: true)));
