@@ -1,8 +1,9 @@
 using System.Buffers.Binary;
 using System.ComponentModel;
-using System.Diagnostics;
 using System.Globalization;
 using System.Text.RegularExpressions;
+using CliWrap;
+using CliWrap.Buffered;
 using Google.Protobuf;
 using Vigil.Api;
 using Vigil.Sim.Audit.Servers;
@@ -60,12 +61,9 @@ internal static partial class Load
     {
         try
         {
-            using var process =
-                Process.Start(new ProcessStartInfo("h2load", arguments) { RedirectStandardOutput = true })
-                ?? throw new InvalidOperationException("h2load can't be started.");
-            var printed = await process.StandardOutput.ReadToEndAsync();
-            await process.WaitForExitAsync();
-            return printed;
+            var h2load = new Command("h2load").WithArguments(arguments).WithValidation(CommandResultValidation.None);
+            return (await h2load.WithStandardErrorPipe(PipeTarget.ToDelegate(Console.Error.WriteLine))
+                .ExecuteBufferedAsync()).StandardOutput;
         }
         catch (Win32Exception e)
         {

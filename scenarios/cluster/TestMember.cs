@@ -1,6 +1,7 @@
 using Vigil.Client;
 using Vigil.Client.Hosting;
 using Vigil.Sim.Audit.Servers;
+using Vigil.Tests.Support;
 
 namespace Vigil.Scenarios.Cluster;
 
@@ -32,7 +33,7 @@ internal sealed class TestMember(string name, string directory) : IDisposable
     /// <summary>Its entry in <c>--initial-cluster</c>.</summary>
     public string Entry => string.Join(',', PeerUrls.Select(url => $"{Name}={url}"));
 
-    public VigilProcess Process { get; private set; } = null!;
+    public ChildProcess Process { get; private set; } = null!;
 
     /// <summary>A client of this member only.</summary>
     public VigilClient Client => _client ??= VigilChannel.Connect(

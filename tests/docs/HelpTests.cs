@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Diagnostics;
 using System.Text.RegularExpressions;
 using Vigil.Cli;
 using Vigil.Sim.Cli;
@@ -53,7 +52,7 @@ public sealed partial class HelpTests
     {
         var words = line.Split(' ');
         var assembly = words[0] == "vigil" ? typeof(VigilCommand).Assembly.Location : SimProcessRun.Assembly;
-        var (code, help, _) = SimProcessRun.Run(new ProcessStartInfo("dotnet", [assembly, .. words[1..], "--help"]));
+        var (code, help, _) = Programs.Of("dotnet", [assembly, .. words[1..], "--help"]).Run();
         Assert.Equal(0, code);
         var commands = Listed().Matches(help);
         Assert.True(commands.Count >= least, help);
@@ -67,9 +66,9 @@ public sealed partial class HelpTests
     {
         foreach (var assembly in new[] { typeof(VigilCommand).Assembly.Location, SimProcessRun.Assembly })
         {
-            var (code, help, errors) = SimProcessRun.Run(new ProcessStartInfo("dotnet", [assembly]));
+            var (code, help, errors) = Programs.Of("dotnet", [assembly]).Run();
             Assert.Equal((0, ""), (code, errors));
-            Assert.Equal(SimProcessRun.Run(new ProcessStartInfo("dotnet", [assembly, "--help"])).Output, help);
+            Assert.Equal(Programs.Of("dotnet", [assembly, "--help"]).Run().Output, help);
         }
     }
 

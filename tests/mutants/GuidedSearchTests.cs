@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.RegularExpressions;
 using Vigil.Sim.Cli;
 using Vigil.Tests.Support;
@@ -75,6 +74,6 @@ public sealed class GuidedSearchTests : IDisposable
         return path;
     }
 
-    private (int ExitCode, string Output, string Errors) Run(params string[] arguments) => SimProcessRun.Run(
-        new ProcessStartInfo("dotnet", [SimProcessRun.Assembly, .. arguments]) { WorkingDirectory = _folder.FullName });
+    private (int ExitCode, string Output, string Errors) Run(params string[] arguments) =>
+        SimProcessRun.Of(arguments).WithWorkingDirectory(_folder.FullName).Run();
 }

@@ -1,106 +1,104 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
-using System.Runtime.InteropServices;
 using System.Text;
+using CliWrap;
+using Vigil.Sim.Audit.Servers;
 using Xunit;
 
 namespace Vigil.Tests.Support;
 
-/// <summary>
-/// A program started by a test: every wait for it has a time-out, and it is killed when the test ends.
-/// </summary>
+/// <summary>A program that runs beside a test. Every wait for it has a time-out, and disposal kills it.</summary>
 internal sealed class ChildProcess : IDisposable
 {
-    /// <summary>Much longer than anything takes, even on a busy machine.</summary>
-    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan Between = TimeSpan.FromMilliseconds(10);
 
-    private static readonly Dictionary<string, int> Signals = new(StringComparer.Ordinal)
+    private readonly ConcurrentQueue<string> _output = [];
+    private readonly ConcurrentQueue<string> _errors = [];
+    private readonly Command _command;
+    private readonly ServerProcess _process;
+
+    /// <summary>Starts a program.</summary>
+    public ChildProcess(Command command)
     {
-        ["INT"] = 2,
-        ["KILL"] = 9,
-        ["TERM"] = 15,
-    };
+        var start = new ProcessStartInfo(command.TargetFilePath, command.Arguments)
+        {
+            WorkingDirectory = command.WorkingDirPath,
+            StandardOutputEncoding = Encoding.UTF8,
+            StandardErrorEncoding = Encoding.UTF8,
+        };
+        foreach (var (name, value) in command.EnvironmentVariables)
+        {
+            start.Environment[name] = value;
+        }
 
-    private readonly Process _process;
-    private readonly string _name;
-
-    private ChildProcess(Process process, string name) => (_process, _name) = (process, name);
-
-    /// <summary>Starts a program, by default in the root of the repository.</summary>
-    public static ChildProcess Start(ProcessStartInfo start)
-    {
-        start.RedirectStandardOutput = true;
-        start.RedirectStandardError = true;
-        start.StandardOutputEncoding ??= Encoding.UTF8;
-        start.StandardErrorEncoding ??= Encoding.UTF8;
-        start.WorkingDirectory = start.WorkingDirectory.Length > 0 ? start.WorkingDirectory : Repository.Root;
-
-        // The simulator optimizes each method at once, which doubles the time of the short runs of tests.
-        start.Environment["DOTNET_TC_QuickJit"] = "1";
-        var process = Process.Start(start)
-            ?? throw new InvalidOperationException($"{start.FileName} could not be started.");
-        return new ChildProcess(process, $"{start.FileName} {string.Join(' ', start.ArgumentList)}");
+        (_command, _process) = (command, new ServerProcess(start, _output.Enqueue, _errors.Enqueue));
     }
+
+    /// <summary>The lines of its standard output so far.</summary>
+    public string Output => string.Concat(_output.Select(static line => line + '\n'));
+
+    /// <summary>The lines of its standard error so far.</summary>
+    public string Errors => string.Concat(_errors.Select(static line => line + '\n'));
 
     /// <summary>Waits until a condition holds, which must happen before the program ends.</summary>
-    public void Await(Func<bool> isSo)
-    {
-        var waited = Stopwatch.StartNew();
-        while (!isSo())
-        {
-            Assert.False(_process.HasExited, $"{_name} was over before it could be stopped.");
-            Assert.True(waited.Elapsed < Timeout, $"{_name} did not come so far in {Timeout.TotalMinutes} minutes.");
-            Thread.Sleep(Between);
-        }
-    }
+    public void Await(Func<bool> isSo) => Task.Run(() => AwaitAsync(isSo)).GetAwaiter().GetResult();
 
-    /// <summary>Reads one line of its output; null at the end of the output.</summary>
-    public Task<string?> ReadLineAsync() => _process.StandardOutput.ReadLineAsync().WaitAsync(Timeout);
-
-    /// <summary>Reads its output, or its errors, up to the first line that begins with a text.</summary>
+    /// <summary>Waits for the first line of its output, or of its errors, that begins with a text.</summary>
     /// <returns>The rest of that line.</returns>
     public async Task<string> ReadAsync(string start, bool fromErrors = false)
     {
-        var reader = fromErrors ? _process.StandardError : _process.StandardOutput;
-        while (await reader.ReadLineAsync().WaitAsync(Timeout) is { } line)
-        {
-            if (line.StartsWith(start, StringComparison.Ordinal))
-            {
-                return line[start.Length..].Trim();
-            }
-        }
-
-        throw new InvalidOperationException($"{_name} printed no line with '{start}': {End().Errors}");
+        var lines = (fromErrors ? _errors : _output).Where(line => line.StartsWith(start, StringComparison.Ordinal));
+        await AwaitAsync(lines.Any);
+        return lines.First()[start.Length..].Trim();
     }
-
-    /// <summary>Sends it an empty line; its input must be redirected.</summary>
-    public Task WriteLineAsync() => _process.StandardInput.WriteLineAsync();
 
     /// <summary>Sends a signal to the running program.</summary>
     /// <param name="signal">INT, KILL or TERM.</param>
-    public void Signal(string signal) =>
-        Assert.True(Kill(_process.Id, Signals[signal]) == 0, $"{_name} was over before it was sent SIG{signal}.");
+    public void Signal(string signal)
+    {
+        Assert.True(_process.ExitCode is null, $"{_command} was over before it was sent SIG{signal}.");
+        Action send = signal switch
+        {
+            "INT" => _process.Interrupt,
+            "KILL" => _process.Kill,
+            "TERM" => _process.Terminate,
+            _ => throw new ArgumentOutOfRangeException(nameof(signal)),
+        };
+        send();
+    }
+
+    /// <summary>Sends SIGKILL unless the program has ended, and waits until it ends.</summary>
+    public Task KillAsync()
+    {
+        _process.Kill();
+        return ExitAsync();
+    }
+
+    /// <summary>Sends SIGTERM, and returns the exit code.</summary>
+    public Task<int> TerminateAsync()
+    {
+        Signal("TERM");
+        return ExitAsync();
+    }
+
+    /// <summary>Waits until the program ends, and returns its exit code.</summary>
+    public Task<int> ExitAsync() => _process.WaitForExitAsync(CancellationToken.None).WaitAsync(Programs.Timeout);
 
     /// <summary>Waits until the program ends.</summary>
-    public (int ExitCode, string Output, string Errors) End()
-    {
-        var (output, errors) = (_process.StandardOutput.ReadToEndAsync(), _process.StandardError.ReadToEndAsync());
-        var isOver = Task.WaitAll([output, errors], Timeout) && _process.WaitForExit(Timeout);
-        Assert.True(isOver, $"{_name} did not end in {Timeout.TotalMinutes} minutes.");
-        return (_process.ExitCode, output.GetAwaiter().GetResult(), errors.GetAwaiter().GetResult());
-    }
+    public (int ExitCode, string Output, string Errors) End() =>
+        (Task.Run(ExitAsync).GetAwaiter().GetResult(), Output, Errors);
 
-    public void Dispose()
+    public void Dispose() => _process.Dispose();
+
+    private async Task AwaitAsync(Func<bool> isSo)
     {
-        if (!_process.HasExited)
+        var exit = ExitAsync();
+        while (!isSo())
         {
-            _process.Kill(entireProcessTree: true);
-            _process.WaitForExit();
+            if (await Task.WhenAny(exit, Task.Delay(Between)) == exit && !isSo())
+            {
+                Assert.Fail($"{_command} exited too early, with code {await exit}:\n{Output}{Errors}");
+            }
         }
-
-        _process.Dispose();
     }
-
-    [DllImport("libc", EntryPoint = "kill")]
-    private static extern int Kill(int process, int signal);
 }

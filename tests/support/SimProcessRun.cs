@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using CliWrap;
 
 namespace Vigil.Tests.Support;
 
@@ -8,15 +8,10 @@ internal static class SimProcessRun
     /// <summary>The path of the simulator's assembly.</summary>
     public static string Assembly => TestAssembly.PathOf("Vigil.Sim");
 
-    public static (int ExitCode, string Output, string Errors) Run(params string[] arguments) =>
-        Run(new ProcessStartInfo("dotnet", [Assembly, .. arguments]));
+    /// <summary>Describes a run of the command.</summary>
+    public static Command Of(params string[] arguments) => Programs.Of("dotnet", [Assembly, .. arguments]);
 
-    /// <summary>Runs any program until it ends.</summary>
-    public static (int ExitCode, string Output, string Errors) Run(ProcessStartInfo start)
-    {
-        using var process = ChildProcess.Start(start);
-        return process.End();
-    }
+    public static (int ExitCode, string Output, string Errors) Run(params string[] arguments) => Of(arguments).Run();
 
     /// <summary>
     /// Starts the command, to be stopped by a signal. Its signal handlers are reset as in a terminal, so a test that
@@ -25,9 +20,7 @@ internal static class SimProcessRun
     public static ChildProcess Start(params string[] arguments) => StartIn(Repository.Root, arguments);
 
     /// <summary>The same in a folder.</summary>
-    public static ChildProcess StartIn(string folder, params string[] arguments) => ChildProcess.Start(
-        new ProcessStartInfo(Tool.PathOf(Tool.Env), ["--default-signal=INT,TERM", "dotnet", Assembly, .. arguments])
-        {
-            WorkingDirectory = folder,
-        });
+    public static ChildProcess StartIn(string folder, params string[] arguments) => new(
+        Programs.Of(Tool.PathOf(Tool.Env), ["--default-signal=INT,TERM", "dotnet", Assembly, .. arguments])
+            .WithWorkingDirectory(folder));
 }

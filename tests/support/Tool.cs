@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Vigil.Seams.Hosting;
 
 namespace Vigil.Tests.Support;
@@ -93,17 +92,5 @@ internal sealed class Tool
         return _programs.SelectMany(SearchPath.Find).FirstOrDefault(Passes);
     }
 
-    private bool Passes(string path)
-    {
-        if (Probe is null)
-        {
-            return true;
-        }
-
-        var start = new ProcessStartInfo(path, Probe) { RedirectStandardOutput = true, RedirectStandardError = true };
-        using var process = Process.Start(start)
-            ?? throw new InvalidOperationException($"{path} could not be started.");
-        process.WaitForExit();
-        return process.ExitCode == 0;
-    }
+    private bool Passes(string path) => Probe is null || Programs.Of(path, Probe).Run().ExitCode == 0;
 }

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace Vigil.Sim.Audit.Servers;
 
-/// <summary>The process of a real server. Disposing the object kills the process.</summary>
+/// <summary>The process of a real server. Disposing the object kills the process and its children.</summary>
 internal sealed class ServerProcess : IDisposable
 {
     private readonly Process _process;
@@ -27,6 +27,7 @@ internal sealed class ServerProcess : IDisposable
 
     private enum Signal
     {
+        Interrupt = 2,
         Terminate = 15,
         Continue = 18,
         Stop = 19,
@@ -54,6 +55,9 @@ internal sealed class ServerProcess : IDisposable
     /// <summary>Sends SIGKILL.</summary>
     public void Kill() => _process.Kill();
 
+    /// <summary>Sends SIGINT.</summary>
+    public void Interrupt() => Send(Signal.Interrupt);
+
     /// <summary>Sends SIGTERM.</summary>
     public void Terminate() => Send(Signal.Terminate);
 
@@ -74,7 +78,7 @@ internal sealed class ServerProcess : IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
-        _process.Kill();
+        _process.Kill(entireProcessTree: true);
         _process.WaitForExit();
         _process.Dispose();
     }

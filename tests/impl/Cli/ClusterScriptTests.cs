@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Vigil.Tests.Support;
 using Xunit;
 
@@ -34,14 +33,7 @@ public sealed class ClusterScriptTests : IDisposable
               '{Repository.Root}/deploy/cluster/run' --dir "{_folder}/$i" --vigil '{member}' >>'{_folder}/output'
             done
             """;
-        var start = new ProcessStartInfo(Tool.PathOf(Tool.Bash), ["--norc", "-c", script])
-        {
-            RedirectStandardError = true,
-        };
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        using var process = Process.Start(start) ?? throw new InvalidOperationException("bash could not be started.");
-        Assert.Equal("", await process.StandardError.ReadToEndAsync(timeout.Token));
-        await process.WaitForExitAsync(timeout.Token);
-        Assert.Equal(0, process.ExitCode);
+        var (code, _, errors) = await Programs.Of(Tool.PathOf(Tool.Bash), "--norc", "-c", script).RunAsync();
+        Assert.Equal((0, ""), (code, errors));
     }
 }

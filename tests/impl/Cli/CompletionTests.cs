@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Vigil.Tests.Support;
 using Xunit;
 
@@ -22,16 +21,8 @@ public sealed class CompletionTests
         Assert.Equal(0, code);
         var line = string.Join(' ', words.Select(word => $"'{word}'"));
         var ask = $"{script}\nCOMP_WORDS=({line})\nCOMP_CWORD={words.Length - 1}\n_vigil\necho \"${{COMPREPLY[*]}}\"";
-        var start = new ProcessStartInfo(Tool.PathOf(Tool.Bash), ["--norc"])
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-        };
-        using var bash = Process.Start(start) ?? throw new InvalidOperationException("bash could not be started.");
-        await bash.StandardInput.WriteAsync(ask);
-        bash.StandardInput.Close();
-        Assert.Equal(expected, (await bash.StandardOutput.ReadToEndAsync()).TrimEnd('\n'));
-        await bash.WaitForExitAsync();
+        var (_, offered, _) = await (ask | Programs.Of(Tool.PathOf(Tool.Bash), "--norc")).RunAsync();
+        Assert.Equal(expected, offered.TrimEnd('\n'));
     }
 
     [Theory]

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Vigil.Tests.Support;
 using Xunit;
 
@@ -47,8 +46,7 @@ public sealed class UnitFileTests : IDisposable
         File.WriteAllText(
             file,
             Unit.Replace(Start, there, StringComparison.Ordinal).Replace(from, to, StringComparison.Ordinal));
-        var (code, _, errors) = SimProcessRun.Run(
-            new ProcessStartInfo(Tool.PathOf(Tool.SystemdAnalyze), ["verify", file]));
+        var (code, _, errors) = Programs.Of(Tool.PathOf(Tool.SystemdAnalyze), "verify", file).Run();
         Assert.Equal(0, code);
         Assert.Equal(complaint.Length > 0, errors.Contains(file, StringComparison.Ordinal));
         Assert.Contains(complaint, errors, StringComparison.Ordinal);

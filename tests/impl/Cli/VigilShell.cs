@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using Vigil.Cli;
 using Vigil.Tests.Support;
@@ -18,32 +17,12 @@ internal static class VigilShell
     /// </param>
     /// <param name="cancellationToken">Kills the script and all processes that it started.</param>
     /// <returns>Its output, as Latin-1, and its exit code.</returns>
-    public static async Task<(int Code, string Output, string Errors)> RunAsync(
-        string endpoint, string script, CancellationToken cancellationToken)
-    {
-        var start = new ProcessStartInfo(Tool.PathOf(Tool.Bash), ["--norc", "-c", $"{Prelude}\n{script}"])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            StandardOutputEncoding = Encoding.Latin1,
-            StandardErrorEncoding = Encoding.Latin1,
-        };
-        start.Environment["program"] = typeof(VigilCommand).Assembly.Location;
-        start.Environment["ETCDCTL_ENDPOINTS"] = endpoint;
-        start.Environment["DOTNET_gcServer"] = "0";
-        using var process = Process.Start(start) ?? throw new InvalidOperationException("bash could not be started.");
-        var output = process.StandardOutput.ReadToEndAsync(CancellationToken.None);
-        var errors = process.StandardError.ReadToEndAsync(CancellationToken.None);
-        try
-        {
-            await process.WaitForExitAsync(cancellationToken);
-        }
-        catch (OperationCanceledException)
-        {
-            process.Kill(entireProcessTree: true);
-            throw new TimeoutException($"It has not ended:\n{script}");
-        }
-
-        return (process.ExitCode, await output, await errors);
-    }
+    public static Task<(int Code, string Output, string Errors)> RunAsync(
+        string endpoint, string script, CancellationToken cancellationToken) =>
+        Programs.Of(Tool.PathOf(Tool.Bash), "--norc", "-c", $"{Prelude}\n{script}")
+            .WithWorkingDirectory(Environment.CurrentDirectory)
+            .WithVariable("program", typeof(VigilCommand).Assembly.Location)
+            .WithVariable("ETCDCTL_ENDPOINTS", endpoint)
+            .WithVariable("DOTNET_gcServer", "0")
+            .RunAsync(Encoding.Latin1, cancellationToken);
 }

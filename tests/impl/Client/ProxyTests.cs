@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using Vigil.Cli;
@@ -29,10 +28,8 @@ public sealed class ProxyTests : IDisposable
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
         await using var host = await VigilHost.StartForTestAsync(timeout.Token);
         string[] flags = ["--endpoints", host.Urls[0], "--command-timeout", "30s"];
-        using var put = Vigil(variable, [.. flags, "put", "greeting", "hello"]);
-        Assert.Equal((0, "OK\n", ""), put.End());
-        using var get = Vigil(variable, [.. flags, "get", "greeting"]);
-        Assert.Equal((0, "greeting\nhello\n", ""), get.End());
+        Assert.Equal((0, "OK\n", ""), await RunAsync(variable, [.. flags, "put", "greeting", "hello"]));
+        Assert.Equal((0, "greeting\nhello\n", ""), await RunAsync(variable, [.. flags, "get", "greeting"]));
         Assert.False(_proxy.Pending());
     }
 
@@ -43,7 +40,7 @@ public sealed class ProxyTests : IDisposable
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
         using var server = new TcpListener(IPAddress.Loopback, 0);
         server.Start();
-        using var get = Vigil("https_proxy", "--endpoints", $"https://{server.LocalEndpoint}", "get", "greeting");
+        var get = RunAsync("https_proxy", "--endpoints", $"https://{server.LocalEndpoint}", "get", "greeting");
         var first = new byte[1];
         do
         {
@@ -55,21 +52,17 @@ public sealed class ProxyTests : IDisposable
 
         Assert.Equal(TlsHandshake, first[0]);
         server.Stop();
-        Assert.NotEqual(0, get.End().ExitCode);
+        Assert.NotEqual(0, (await get).ExitCode);
         Assert.False(_proxy.Pending());
     }
 
     /// <summary>Runs the command line with this proxy as its environment's only proxy setting.</summary>
-    private ChildProcess Vigil(string variable, params string[] arguments)
-    {
-        var start = new ProcessStartInfo("dotnet", [typeof(VigilCommand).Assembly.Location, .. arguments]);
-        var ours = start.Environment.Keys.Where(name => name.EndsWith("_proxy", StringComparison.OrdinalIgnoreCase));
-        foreach (var name in ours.ToList())
-        {
-            start.Environment.Remove(name);
-        }
-
-        start.Environment[variable] = $"http://{_proxy.LocalEndpoint}";
-        return ChildProcess.Start(start);
-    }
+    private Task<(int ExitCode, string Output, string Errors)> RunAsync(string variable, params string[] arguments) =>
+        Environment.GetEnvironmentVariables().Keys.Cast<string>()
+            .Where(name => name.EndsWith("_proxy", StringComparison.OrdinalIgnoreCase))
+            .Aggregate(
+                Programs.Of("dotnet", [typeof(VigilCommand).Assembly.Location, .. arguments]),
+                (command, name) => command.WithVariable(name, null))
+            .WithVariable(variable, $"http://{_proxy.LocalEndpoint}")
+            .RunAsync();
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Vigil.Cli;
 using Vigil.Client;
 using Vigil.Client.Hosting;
@@ -42,17 +41,10 @@ internal sealed class EtcdMember : IAsyncDisposable
 
     private static async Task<string> EtcdctlAsync(params string[] words)
     {
-        var start = new ProcessStartInfo(Tool.PathOf(Tool.Etcdctl), words)
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            Environment = { ["ETCDCTL_API"] = "3" },
-        };
-        using var process = Process.Start(start) ?? throw new InvalidOperationException("etcdctl did not start.");
-        var (output, errors) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
-        await process.WaitForExitAsync();
-        Assert.True(process.ExitCode == 0, await errors);
-        return await output;
+        var (code, output, errors) =
+            await Programs.Of(Tool.PathOf(Tool.Etcdctl), words).WithVariable("ETCDCTL_API", "3").RunAsync();
+        Assert.True(code == 0, errors);
+        return output;
     }
 
     private static async Task<EtcdMember> StartAsync(EtcdMember member, string[] flags)

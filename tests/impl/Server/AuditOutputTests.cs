@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Vigil.Cli;
 using Vigil.Client.Hosting;
 using Vigil.Sim.Audit.Servers;
@@ -46,8 +45,7 @@ public sealed class AuditOutputTests : IDisposable
     {
         using var server = Serve(
             $"dotnet \"$0\" serve --in-memory --listen-client-urls {_url} --audit-log stdout | head -n 2");
-        await server.ReadLineAsync();
-        await server.ReadLineAsync();
+        await server.ReadAsync("The data are in ");
         using var http = Direct.Http();
         double lost;
         do
@@ -63,8 +61,7 @@ public sealed class AuditOutputTests : IDisposable
     }
 
     private static ChildProcess Serve(string script) =>
-        ChildProcess.Start(new ProcessStartInfo(
-            Tool.PathOf(Tool.Bash), ["-c", script, typeof(VigilCommand).Assembly.Location]));
+        new(Programs.Of(Tool.PathOf(Tool.Bash), "-c", script, typeof(VigilCommand).Assembly.Location));
 
     private async Task PutAsync()
     {

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Vigil.Raft;
 using Vigil.Seams;
 using Vigil.Seams.Hosting;
@@ -92,16 +91,12 @@ public sealed class FileDiskTests : IDisposable
     public async Task A_directory_locked_by_another_process_is_refused()
     {
         (await CreateAsync(new FileDisk(_path))).Dispose();
-        string[] arguments = ["--exclusive", Path.Combine(_path, "lock"), "sh", "-c", "echo held; read line"];
-        var start = new ProcessStartInfo(Tool.PathOf(Tool.Flock), arguments)
-        {
-            RedirectStandardInput = true,
-        };
-        using var holder = ChildProcess.Start(start);
-        Assert.Equal("held", await holder.ReadLineAsync());
+        using var holder = new ChildProcess(Programs.Of(
+            Tool.PathOf(Tool.Flock),
+            ["--exclusive", "--no-fork", Path.Combine(_path, "lock"), "sh", "-c", "echo held; kill -STOP $$"]));
+        await holder.ReadAsync("held");
         await Assert.ThrowsAsync<StorageException>(() => OpenAsync(_path));
-        await holder.WriteLineAsync();
-        Assert.Equal(0, holder.End().ExitCode);
+        await holder.KillAsync();
         await OpenAsync(_path);
     }
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Vigil.Tests.Support;
 using Xunit;
 
@@ -91,7 +90,7 @@ public sealed class PrintedLineTests : IDisposable
         text.Split('\n').Last(line => line.StartsWith(heading, StringComparison.Ordinal))[heading.Length..].Trim();
 
     private static ChildProcess Start(DirectoryInfo folder, string line) =>
-        ChildProcess.Start(new ProcessStartInfo("sh", ["-c", line]) { WorkingDirectory = folder.FullName });
+        new(Programs.Of("sh", "-c", line).WithWorkingDirectory(folder.FullName));
 
     private static (int ExitCode, string Output, string Errors) Run(DirectoryInfo folder, string line)
     {

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
 using System.Xml.Linq;
@@ -65,7 +64,7 @@ public sealed class CommandTests : IDisposable
             "run", Kinds, "--filter", "CorrectTests.D", "-n", "2000000000", "--workers", "1");
 
         // The first test is sequential, so that its search ends by itself.
-        Assert.StartsWith("passed  ", await process.ReadLineAsync(), StringComparison.Ordinal);
+        await process.ReadAsync("passed  ");
         process.Signal("INT");
         var (exitCode, output, _) = process.End();
         Assert.Equal(4, exitCode);
@@ -125,12 +124,11 @@ public sealed class CommandTests : IDisposable
     [Trait("Category", "Long")]
     public void GitHub_is_told_the_line_of_a_failure()
     {
-        var (_, output, _) = SimProcessRun.Run(new ProcessStartInfo(
-            "dotnet", [SimProcessRun.Assembly, "test", Kinds, "--filter", "Name=Async_void_fails"])
-        {
-            WorkingDirectory = _folder.FullName,
-            Environment = { ["GITHUB_ACTIONS"] = "true", ["GITHUB_WORKSPACE"] = Repository.Root },
-        });
+        var (_, output, _) = SimProcessRun.Of("test", Kinds, "--filter", "Name=Async_void_fails")
+            .WithWorkingDirectory(_folder.FullName)
+            .WithVariable("GITHUB_ACTIONS", "true")
+            .WithVariable("GITHUB_WORKSPACE", Repository.Root)
+            .Run();
         Assert.Matches(
             @"\n::error file=tests/fixtures/kinds/AsyncTests.cs,line=\d+,title=\S+_fails::BROKEN .*It is late.%0A",
             output);
@@ -191,6 +189,6 @@ public sealed class CommandTests : IDisposable
     private void WriteKnownRaces(string text, Encoding encoding) =>
         File.WriteAllText(Path.Combine(_folder.FullName, KnownRaces.FileName), text, encoding);
 
-    private (int ExitCode, string Output, string Errors) Run(params string[] arguments) => SimProcessRun.Run(
-        new ProcessStartInfo("dotnet", [SimProcessRun.Assembly, .. arguments]) { WorkingDirectory = _folder.FullName });
+    private (int ExitCode, string Output, string Errors) Run(params string[] arguments) =>
+        SimProcessRun.Of(arguments).WithWorkingDirectory(_folder.FullName).Run();
 }

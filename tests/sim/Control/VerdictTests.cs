@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json;
 using System.Xml.Linq;
 using Vigil.Tests.Support;
@@ -54,5 +53,5 @@ public sealed class VerdictTests : IDisposable
         $"{type.Split('<', '(')[0].Split('.')[^1]}.{method.Split('(', ' ')[0]}";
 
     private string Run(params string[] arguments) =>
-        SimProcessRun.Run(new ProcessStartInfo("dotnet", arguments) { WorkingDirectory = _folder.FullName }).Output;
+        Programs.Of("dotnet", arguments).WithWorkingDirectory(_folder.FullName).Run().Output;
 }

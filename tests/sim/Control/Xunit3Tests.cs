@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Vigil.Sim.Control;
 using Vigil.Tests.Support;
 using Xunit;
@@ -45,8 +44,7 @@ public sealed class Xunit3Tests
     [Fact]
     public async Task Rows_skips_contexts_and_cleanup_work_as_in_xunit_3()
     {
-        var (_, output, _) =
-            SimProcessRun.Run(new ProcessStartInfo("dotnet", [Assembly, "-class", $"{Tests}.FeatureTests"]));
+        var (_, output, _) = Programs.Of("dotnet", Assembly, "-class", $"{Tests}.FeatureTests").Run();
         Assert.Contains("Total: 9, Errors: 0, Failed: 0, Skipped: 2, Not Run: 1", output, StringComparison.Ordinal);
         var tests = await ControlledTests.OpenAsync(Assembly);
         var names =
@@ -67,8 +65,7 @@ public sealed class Xunit3Tests
     [Trait("Category", "Long")]
     public void A_test_marked_Simulated_is_searched_by_the_xunit_3_runner()
     {
-        var (exitCode, output, _) = SimProcessRun.Run(
-            new ProcessStartInfo("dotnet", [Assembly, "-class", $"{Tests}.SimulatedTests"]));
+        var (exitCode, output, _) = Programs.Of("dotnet", Assembly, "-class", $"{Tests}.SimulatedTests").Run();
         Assert.Equal(1, exitCode);
         Assert.Contains("Total: 3, Errors: 0, Failed: 1, Skipped: 1", output, StringComparison.Ordinal);
         Assert.Contains("BROKEN    The test is deadlocked", output, StringComparison.Ordinal);

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Vigil.Sim.Control;
 using Vigil.Sim.Control.Runners;
 using Vigil.Tests.Support;
@@ -113,13 +112,11 @@ public sealed class XunitFeatureTests
         return await tests.SearchAsync($"{Tests}.{test}", Executions);
     }
 
-    private static (int ExitCode, string Output) Run(string filter, string folder = "")
+    private static (int ExitCode, string Output) Run(string filter, string? folder = null)
     {
-        var (exitCode, output, _) = SimProcessRun.Run(new ProcessStartInfo(
-            "dotnet", [SimProcessRun.Assembly, "run", Assembly, "--filter", filter, "-n", $"{Executions}"])
-        {
-            WorkingDirectory = folder,
-        });
+        var (exitCode, output, _) = SimProcessRun.Of("run", Assembly, "--filter", filter, "-n", $"{Executions}")
+            .WithWorkingDirectory(folder ?? Repository.Root)
+            .Run();
         return (exitCode, output);
     }
 }

@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using CliWrap;
 using k8s;
 using k8s.Models;
 using Vigil.Sim.Harness.Search.Sweeps;
@@ -60,7 +60,7 @@ public sealed class KubernetesTests
         var container = Load("sweep.yaml").OfType<V1Job>().Single().Spec.Template.Spec.Containers[0];
         string[] arguments =
             [.. container.Args.Select(argument => argument == "/sweep/one" ? scratch.Folder : argument)];
-        var (code, _, errors) = SimProcessRun.Run(PodOf(3, 16, [.. arguments, "--seconds", "1"]));
+        var (code, _, errors) = PodOf(3, 16, [.. arguments, "--seconds", "1"]).Run();
         Assert.True(code == 0, errors);
         var part = SweepFile.Read(File.ReadAllBytes(scratch.PathOf("shard-4-of-16.json")));
         Assert.Equal(10_000_000, part.Plan.Executions);
@@ -73,7 +73,7 @@ public sealed class KubernetesTests
     {
         using var scratch = new SweepScratch();
         var pod = PodOf(0, 1, "--out", scratch.Folder, "-n", "40", "--mutant", "RepeatAfterSync");
-        Assert.Equal(0, SimProcessRun.Run(pod).ExitCode);
+        Assert.Equal(0, pod.Run().ExitCode);
         Assert.True(SweepFile.Read(File.ReadAllBytes(scratch.PathOf("shard-1-of-1.json"))).Answer.BrokenCount > 0);
     }
 
@@ -82,7 +82,7 @@ public sealed class KubernetesTests
     public void A_pod_with_an_invalid_index_fails()
     {
         using var scratch = new SweepScratch();
-        Assert.Equal(2, SimProcessRun.Run(PodOf(4, 4, "--out", scratch.Folder)).ExitCode);
+        Assert.Equal(2, PodOf(4, 4, "--out", scratch.Folder).Run().ExitCode);
     }
 
     [Fact]
@@ -90,7 +90,7 @@ public sealed class KubernetesTests
     public void A_terminated_pod_forwards_the_signal_and_fails()
     {
         using var scratch = new SweepScratch();
-        using var process = ChildProcess.Start(PodOf(0, 1, "--out", scratch.Folder, "-n", "1000000"));
+        using var process = new ChildProcess(PodOf(0, 1, "--out", scratch.Folder, "-n", "1000000"));
         var file = scratch.PathOf("shard-1-of-1.json");
         process.Await(() => File.Exists(file));
         process.Signal("TERM");
@@ -98,15 +98,11 @@ public sealed class KubernetesTests
         Assert.False(SweepFile.Read(File.ReadAllBytes(file)).IsDone);
     }
 
-    private static ProcessStartInfo PodOf(int index, int shards, params string[] arguments)
-    {
-        var script = Path.Combine(Repository.Root, Folder, "shard");
-        var start = new ProcessStartInfo(Tool.PathOf(Tool.Bash), [script, .. arguments]);
-        start.Environment["JOB_COMPLETION_INDEX"] = $"{index}";
-        start.Environment["SHARDS"] = $"{shards}";
-        start.Environment["VIGIL_SIM"] = SimProcessRun.Assembly;
-        return start;
-    }
+    private static Command PodOf(int index, int shards, params string[] arguments) =>
+        Programs.Of(Tool.PathOf(Tool.Bash), [Path.Combine(Repository.Root, Folder, "shard"), .. arguments])
+            .WithVariable("JOB_COMPLETION_INDEX", $"{index}")
+            .WithVariable("SHARDS", $"{shards}")
+            .WithVariable("VIGIL_SIM", SimProcessRun.Assembly);
 
     private static string Text(string name) => File.ReadAllText(Path.Combine(Repository.Root, Folder, name));
 

@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using System.Reflection;
+using CliWrap;
 using Vigil.Seams.Hosting;
 using Vigil.Tests.Support;
 using Xunit;
@@ -19,18 +19,17 @@ internal static class DiskProcess
     public const int PoolThreads = 2;
 
     /// <summary>Compiles <c>faults.c</c>, and adds it to a process that will be started.</summary>
-    /// <param name="start">The process.</param>
+    /// <param name="command">The process.</param>
     /// <param name="folder">An existing folder for the library and the errors.</param>
-    public static void Preload(ProcessStartInfo start, string folder)
+    public static Command Preload(Command command, string folder)
     {
         var library = Path.Combine(folder, "faults.so");
         var source = Path.Combine(Repository.Root, "tests", "impl", "Storage", "Disk", "faults.c");
         Run(Tool.PathOf(Tool.Cc), "-shared", "-fPIC", "-o", library, source, "-ldl");
-        start.Environment["LD_PRELOAD"] = library;
-        start.Environment[Faults] = folder;
+        return command.WithVariable("LD_PRELOAD", library).WithVariable(Faults, folder)
 
-        // The lock of a directory must not depend on it.
-        start.Environment["DOTNET_SYSTEM_IO_DISABLEFILELOCKING"] = "1";
+            // The lock of a directory must not depend on it.
+            .WithVariable("DOTNET_SYSTEM_IO_DISABLEFILELOCKING", "1");
     }
 
     /// <summary>Runs a law on a directory, with <c>faults.c</c>.</summary>
@@ -39,11 +38,9 @@ internal static class DiskProcess
         var folder = Directory.CreateTempSubdirectory("vigil-disk-");
         try
         {
-            var start = new ProcessStartInfo("dotnet", ArgumentsFor(law, folder.FullName));
-            Preload(start, folder.FullName);
-            start.Environment["DOTNET_ThreadPool_ForceMinWorkerThreads"] = $"{PoolThreads}";
-            start.Environment["DOTNET_ThreadPool_ForceMaxWorkerThreads"] = $"{PoolThreads}";
-            Check(start);
+            Check(Preload(Programs.Of("dotnet", ArgumentsFor(law, folder.FullName)), folder.FullName)
+                .WithVariable("DOTNET_ThreadPool_ForceMinWorkerThreads", $"{PoolThreads}")
+                .WithVariable("DOTNET_ThreadPool_ForceMaxWorkerThreads", $"{PoolThreads}"));
         }
         finally
         {
@@ -57,7 +54,7 @@ internal static class DiskProcess
         var folder = Directory.CreateTempSubdirectory("vigil-disk-");
         try
         {
-            Check(new ProcessStartInfo(
+            Check(Programs.Of(
                 Tool.PathOf(Tool.Mounts), ["--mount", "dotnet", .. ArgumentsFor(method, folder.FullName)]));
         }
         finally
@@ -67,8 +64,7 @@ internal static class DiskProcess
     }
 
     /// <summary>Runs a program, which must succeed.</summary>
-    public static void Run(string program, params string[] arguments) =>
-        Check(new ProcessStartInfo(program, arguments));
+    public static void Run(string program, params string[] arguments) => Check(Programs.Of(program, arguments));
 
     private static async Task<int> Main(string[] arguments)
     {
@@ -97,9 +93,9 @@ internal static class DiskProcess
     private static string[] ArgumentsFor(MethodInfo method, string folder) =>
         [typeof(DiskProcess).Assembly.Location, method.DeclaringType?.FullName ?? "", method.Name, folder];
 
-    private static void Check(ProcessStartInfo start)
+    private static void Check(Command command)
     {
-        var (exitCode, output, errors) = SimProcessRun.Run(start);
-        Assert.True(exitCode == 0, $"{start.FileName} {string.Join(' ', start.ArgumentList)}: {output}{errors}");
+        var (exitCode, output, errors) = command.Run();
+        Assert.True(exitCode == 0, $"{command}: {output}{errors}");
     }
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Vigil.Sim.Audit.Servers;
 using Vigil.Tests.Impl.Cli;
 using Vigil.Tests.Support;
@@ -72,23 +71,12 @@ public sealed class FailingDiskTests : IDisposable
             _folder.FullName,
             "serve", "--data-dir", DataDir, "--listen-client-urls", $"http://{_endpoint}",
             "--listen-peer-urls", $"http://127.0.0.1:{Ports.Next()}");
-        while (await member.ReadLineAsync() is { } line)
-        {
-            if (line.StartsWith("The data are in ", StringComparison.Ordinal))
-            {
-                return member;
-            }
-        }
-
-        throw new InvalidOperationException($"It does not serve: {member.End().Errors}");
+        await member.ReadAsync("The data are in ");
+        return member;
     }
 
-    private static ChildProcess Start(string folder, params string[] arguments)
-    {
-        var start = new ProcessStartInfo("dotnet", [typeof(Vigil.Cli.VigilCommand).Assembly.Location, .. arguments]);
-        DiskProcess.Preload(start, folder);
-        return ChildProcess.Start(start);
-    }
+    private static ChildProcess Start(string folder, params string[] arguments) => new(DiskProcess.Preload(
+        Programs.Of("dotnet", [typeof(Vigil.Cli.VigilCommand).Assembly.Location, .. arguments]), folder));
 
     private Task<(int Code, string Output, string Errors)> RunAsync(params string[] words) =>
         FlagTests.RunAsync(["--endpoints", _endpoint, .. words]);
