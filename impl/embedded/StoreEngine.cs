@@ -34,7 +34,8 @@ internal sealed class StoreEngine : IAsyncDisposable
         var seams = new MemberSeams(environment.Time, environment.Entropy, environment.Spawner, (_, e) => Fail(e))
         {
             RetentionTime = options.TimeProvider,
-            Memory = new MemoryAccount(new MemoryPlan(environment.HeapBytes), environment.Time),
+            Memory = new MemoryAccount(
+                new MemoryPlan(environment.HeapBytes), environment.Time, heap: environment.Heap),
         };
         var ids = log?.Storage.Identity ?? new StorageIdentity(1, 1);
         var compaction = options.CreateCompactionPolicy();

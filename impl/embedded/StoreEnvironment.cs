@@ -1,4 +1,5 @@
 using Vigil.Seams;
+using Vigil.Server.Memory;
 using Vigil.Server.Node;
 using Vigil.Storage;
 
@@ -18,6 +19,9 @@ internal sealed record StoreEnvironment(TimeProvider Time, IEntropy Entropy, ISp
 
     /// <summary>The memory that the process may use, in bytes.</summary>
     public long HeapBytes { get; init; } = long.MaxValue;
+
+    /// <summary>The heap of the process; null if it is not measured.</summary>
+    public IHeap? Heap { get; init; }
 
     /// <summary>The bytes after which a small store applies retention and takes a snapshot: 1 MiB by default.</summary>
     public long StepBytes => Math.Max(1, Node.SnapshotAfterBytes / 16);

@@ -1,4 +1,5 @@
 using Vigil.Seams.Hosting;
+using Vigil.Server.Hosting;
 using Vigil.Storage;
 
 namespace Vigil.Embedded.Hosting;
@@ -11,6 +12,7 @@ internal static class RealEnvironment
     public static StoreEnvironment Instance { get; } = new(Time, new OsEntropy(), new PoolSpawner())
     {
         HeapBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes,
+        Heap = new LiveHeap(Time),
     };
 
     /// <summary>Opens a store in a directory. Unless it is read-only, the directory is created if necessary.</summary>

@@ -79,7 +79,10 @@ internal class Replica : IDisposable
         {
             Memory = seams.Memory,
             Budget = new StoreBudget(
-                store, lessor, seams.Memory.Plan.Within(limits.MemoryBudgetBytes), log is { Node.IsStandalone: false }),
+                store, lessor, seams.Memory.Plan.Within(limits.MemoryBudgetBytes), log is { Node.IsStandalone: false })
+            {
+                Heap = seams.Memory.Heap,
+            },
             EncodesResponses = seams.EncodesResponses,
         };
         var corruption = Peers is not null && log is { Node.ComparesData: true }

@@ -8,4 +8,7 @@ internal interface IHeap
 
     /// <summary>Frees the garbage, unless that was done too recently.</summary>
     void Collect();
+
+    /// <summary>Makes free memory usable for any allocation. It is cheap unless the heap is nearly full.</summary>
+    void KeepRoom();
 }

@@ -14,7 +14,7 @@ internal sealed class MemoryAccount
     public MemoryAccount(
         MemoryPlan plan, TimeProvider time, Action<string, Shortage>? report = null, IHeap? heap = null)
     {
-        (Plan, Time) = (plan, time);
+        (Plan, Time, Heap) = (plan, time, heap);
         Free = heap is null ? null : new FreeMemory(heap, plan.HeapBytes);
         Requests = new(plan.RequestBytes, time, Report("requests"), Free) { MaxWaiting = plan.MaxWaitingRequests };
         ParsedRequests = new(plan.RequestBytes, time, Report("requests"));
@@ -31,6 +31,9 @@ internal sealed class MemoryAccount
     public MemoryPlan Plan { get; }
 
     public TimeProvider Time { get; }
+
+    /// <summary>Null if the heap is not measured.</summary>
+    public IHeap? Heap { get; }
 
     /// <summary>Null if the heap is not measured.</summary>
     public FreeMemory? Free { get; }

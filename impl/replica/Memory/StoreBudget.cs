@@ -34,6 +34,9 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
     /// <summary>The bytes that may be admitted before the next measurement.</summary>
     private long _unmeasuredBytes;
 
+    /// <summary>The heap that must have room for the admitted writes; null if the heap is not measured.</summary>
+    public IHeap? Heap { get; init; }
+
     /// <summary>The memory that the store holds or has set aside, without the writes in progress.</summary>
     public long UsedBytes => Measure(store.Segments.Measure());
 
@@ -56,6 +59,8 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
             _unmeasuredBytes -= added + call + copies;
             if (_unmeasuredBytes < 0)
             {
+                Heap?.KeepRoom();
+
                 // Waiting writes can't take the share of the writes in progress, or they would block smaller ones.
                 var isInShare = _pending.Calls + call + copies <= plan.WriteBytes;
                 var otherCallBytes = isInShare ? 0 : _pending.Calls + _waitingBytes - (isWaiting ? call : 0);

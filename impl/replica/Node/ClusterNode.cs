@@ -379,6 +379,7 @@ internal sealed class ClusterNode : ICluster
         // Waiting for memory would also delay the heartbeats of the same stream.
         if (mail.Message.EntryBytes is > 0 and var bytes)
         {
+            _parts.Memory.Heap?.KeepRoom();
             mail = mail with { Memory = _parts.Memory.PeerEntries.TryReserve(bytes, holder: null) };
             if (mail.Memory is null)
             {

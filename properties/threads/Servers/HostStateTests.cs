@@ -26,6 +26,7 @@ public sealed class HostStateTests
     public Task Collections_of_the_heap_do_not_overlap() => Concurrently
         .Test(() => new LiveHeap(new SteppedClock()))
         .Operation(heap => heap.Collect())
+        .Operation(heap => heap.KeepRoom())
         .WithMaxCalls(before: 0, perThread: 1, after: 0)
         .CheckAsync();
 

@@ -77,5 +77,10 @@ public sealed class MemoryTests
         {
             // There is no garbage.
         }
+
+        public void KeepRoom()
+        {
+            // There is no free memory.
+        }
     }
 }

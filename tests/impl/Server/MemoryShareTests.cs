@@ -125,6 +125,8 @@ public sealed class MemoryShareTests
         public long UsedBytes => LiveBytes + GarbageBytes;
 
         public void Collect() => GarbageBytes = 0;
+
+        public void KeepRoom() => throw new NotSupportedException("A share doesn't call this method.");
     }
 
     private sealed record Client(TimeSpan StalledFor) : ICallTransport

@@ -39,6 +39,7 @@ internal sealed class RequestBodies(MemoryAccount memory, long maxBytes)
     /// <exception cref="RpcException">The request exceeds a limit, or its caller has no login.</exception>
     public async ValueTask<IDisposable?> ReceiveGrpcAsync(HttpContext http, HttpTransport transport, IMethod method)
     {
+        memory.Heap?.KeepRoom();
         var body = http.Request.BodyReader;
         var buffer = (await body.ReadAtLeastAsync(PrefixBytes)).Buffer;
         var (isCompressed, length) = ReadPrefix(buffer);
@@ -63,6 +64,7 @@ internal sealed class RequestBodies(MemoryAccount memory, long maxBytes)
     /// <summary>Like <see cref="ReceiveGrpcAsync"/>, for JSON.</summary>
     public async ValueTask<IDisposable?> ReceiveJsonAsync(HttpContext http, HttpTransport transport, IMethod method)
     {
+        memory.Heap?.KeepRoom();
         var maxText = JsonRequests.MaxTextOf(maxBytes);
         var small = Math.Min(maxText, memory.Plan.SmallRequestBytes);
         var declared = http.WebSockets.IsWebSocketRequest ? null : http.Request.ContentLength;

@@ -16,4 +16,10 @@ internal sealed class ModeledHeap(long heapBytes, bool isFull) : IHeap
     {
         // The model has no garbage.
     }
+
+    /// <inheritdoc/>
+    public void KeepRoom()
+    {
+        // All free memory of the model is usable.
+    }
 }
