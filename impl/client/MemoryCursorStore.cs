@@ -2,7 +2,7 @@ namespace Vigil.Client;
 
 /// <summary>Stores watch positions in memory, for consumers that fail and restart within one process.</summary>
 /// <remarks>This class is thread-safe.</remarks>
-public sealed class MemoryCursorStore : IWatchCursorStore
+internal sealed class MemoryCursorStore : IWatchCursorStore
 {
     /// <summary>Guards <see cref="_positions"/>.</summary>
     private readonly object _gate = new();

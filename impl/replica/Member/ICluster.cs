@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Vigil.Api;
 using Vigil.Api.Peers;
 using Vigil.Core;
@@ -14,17 +13,16 @@ namespace Vigil.Server;
 /// <param name="IsLearner">
 /// <see langword="true"/> if the member is a learner, which has no vote; otherwise, <see langword="false"/>.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ClusterStatus(long Term, ulong Leader, long Committed, long Applied, bool IsLearner)
+internal sealed record ClusterStatus(long Term, ulong Leader, long Committed, long Applied, bool IsLearner)
 {
     /// <summary>The last entry of the member's log.</summary>
-    internal (long Term, long Index) LogEnd { get; init; }
+    public (long Term, long Index) LogEnd { get; init; }
 
     /// <summary>Whether the member may lack data or users that the cluster had before the member first ran.</summary>
-    internal bool IsJoining { get; init; }
+    public bool IsJoining { get; init; }
 
     /// <summary>Whether the member has not known a leader since its process started.</summary>
-    internal bool IsStarting { get; init; }
+    public bool IsStarting { get; init; }
 }
 
 /// <summary>
@@ -40,23 +38,19 @@ public sealed record ClusterStatus(long Term, ulong Leader, long Committed, long
 public interface ICluster
 {
     /// <summary>Gets this member's current state.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    ClusterStatus Status { get; }
+    internal ClusterStatus Status { get; }
 
     /// <summary>Gets the Raft term. This property is cheaper to read than <see cref="Status"/>.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    long Term { get; }
+    internal long Term { get; }
 
     /// <summary>
     /// Gets a token that is canceled when this member has been without a known leader for three election timeouts.
     /// </summary>
     /// <remarks>When the member learns of a leader again, this property returns a new token.</remarks>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    CancellationToken Leaderless { get; }
+    internal CancellationToken Leaderless { get; }
 
     /// <summary>Gets a copy of the cluster's member list, as known to this member.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    IReadOnlyList<Api.Member> Members { get; }
+    internal IReadOnlyList<Api.Member> Members { get; }
 
     /// <summary>Applies a command to the store on every member.</summary>
     /// <remarks>
@@ -92,19 +86,17 @@ public interface ICluster
 
     /// <summary>Raises or clears an alarm on every member.</summary>
     /// <returns>A list with the alarm if its state changed; otherwise, an empty list.</returns>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    ValueTask<IReadOnlyList<AlarmMember>> AlarmAsync(AlarmRequest request, CancellationToken cancellationToken);
+    internal ValueTask<IReadOnlyList<AlarmMember>> AlarmAsync(
+        AlarmRequest request, CancellationToken cancellationToken);
 
     /// <summary>
     /// Raises the <c>NOSPACE</c> alarm for this member, without waiting for the alarm to take effect.
     /// </summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    void RaiseNoSpace();
+    internal void RaiseNoSpace();
 
     /// <summary>Renews a lease.</summary>
     /// <returns>The lease's time to live in seconds, or 0 if the lease does not exist or has expired.</returns>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    ValueTask<long> KeepAliveAsync(long id, CancellationToken cancellationToken);
+    internal ValueTask<long> KeepAliveAsync(long id, CancellationToken cancellationToken);
 
     /// <summary>Renews one or more leases, with a single confirmation of the leader.</summary>
     /// <returns>The result of <see cref="KeepAliveAsync"/> for each lease.</returns>
@@ -112,27 +104,21 @@ public interface ICluster
 
     /// <summary>Gets the granted and the remaining time to live of a lease.</summary>
     /// <returns>Both times in seconds, or <see langword="null"/> if the lease does not exist.</returns>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    ValueTask<(long Granted, long Remaining)?> FindLeaseAsync(long id, CancellationToken cancellationToken);
+    internal ValueTask<(long Granted, long Remaining)?> FindLeaseAsync(long id, CancellationToken cancellationToken);
 
     /// <summary>Adds a member.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    ValueTask<Api.Member> AddMemberAsync(
+    internal ValueTask<Api.Member> AddMemberAsync(
         IReadOnlyList<string> peerUrls, bool isLearner, CancellationToken cancellationToken);
 
     /// <summary>Removes a member.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    ValueTask RemoveMemberAsync(ulong id, CancellationToken cancellationToken);
+    internal ValueTask RemoveMemberAsync(ulong id, CancellationToken cancellationToken);
 
     /// <summary>Changes a member's peer URLs.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    ValueTask UpdateMemberAsync(ulong id, IReadOnlyList<string> peerUrls, CancellationToken cancellationToken);
+    internal ValueTask UpdateMemberAsync(ulong id, IReadOnlyList<string> peerUrls, CancellationToken cancellationToken);
 
     /// <summary>Promotes a learner to a voting member.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    ValueTask PromoteMemberAsync(ulong id, CancellationToken cancellationToken);
+    internal ValueTask PromoteMemberAsync(ulong id, CancellationToken cancellationToken);
 
     /// <summary>Transfers leadership to another member. Only the leader can perform this operation.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    ValueTask MoveLeaderAsync(ulong id, CancellationToken cancellationToken);
+    internal ValueTask MoveLeaderAsync(ulong id, CancellationToken cancellationToken);
 }
