@@ -1,4 +1,5 @@
 using System.Globalization;
+using Spectre.Console;
 using Vigil.Interop.Fuzz.Messages;
 using Vigil.Interop.Fuzz.Wire;
 
@@ -29,17 +30,19 @@ internal sealed class FuzzTable
 
     public void Write(TextWriter output, Targets targets)
     {
-        output.WriteLine($"{"port",-8}{"wrong in",-10}{"messages",10}{"ended",10}{"reset",10}{"closed",10}{"left",10}");
+        var table = new Table().NoBorder().AddColumns("port", "wrong in");
+        string[] counted = ["messages", "ended", "reset", "closed", "left"];
+        table.AddColumns([.. counted.Select(static name => new TableColumn(name).RightAligned())]);
         lock (_gate)
         {
             foreach (var ((isForPeers, kind), row) in _rows)
             {
-                int[] numbers = [row.Sum(), .. row];
-                output.WriteLine($"{(isForPeers ? "peers" : "clients"),-8}{kind.ToString().ToLowerInvariant(),-10}"
-                    + string.Concat(numbers.Select(n => n.ToString("N0", CultureInfo.InvariantCulture).PadLeft(10))));
+                var numbers = row.Prepend(row.Sum()).Select(n => n.ToString("N0", CultureInfo.InvariantCulture));
+                table.AddRow([isForPeers ? "peers" : "clients", kind.ToString().ToLowerInvariant(), .. numbers]);
             }
         }
 
+        AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(output) }).Write(table);
         foreach (var member in targets.Members)
         {
             output.WriteLine(

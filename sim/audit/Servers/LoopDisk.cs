@@ -1,4 +1,5 @@
-using System.Diagnostics;
+using CliWrap;
+using CliWrap.Buffered;
 
 namespace Vigil.Sim.Audit.Servers;
 
@@ -77,14 +78,13 @@ internal sealed class LoopDisk : IAsyncDisposable
     {
         try
         {
-            using var process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardError = true })
-                ?? throw new AuditException($"{program} can't be started.");
-            var errors = await process.StandardError.ReadToEndAsync();
-            await process.WaitForExitAsync();
-            if (process.ExitCode != 0)
+            var result = await new Command(program).WithArguments(arguments)
+                .WithValidation(CommandResultValidation.None).ExecuteBufferedAsync();
+            if (!result.IsSuccess)
             {
                 throw new AuditException($"A disk that can be frozen can't be created. {program} reported: "
-                    + $"{errors.Trim()}. Run as root where loop devices can be mounted, or omit FreezeDisk.");
+                    + $"{result.StandardError.Trim()}. Run as root where loop devices can be mounted, or omit "
+                    + "FreezeDisk.");
             }
         }
         catch (System.ComponentModel.Win32Exception missing)

@@ -1,6 +1,8 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
+using CliWrap;
+using CliWrap.Buffered;
 using Vigil.Sim.Audit.Stories;
 
 namespace Vigil.Sim.Audit.Servers;
@@ -108,28 +110,16 @@ internal sealed record ServerProgram(
     /// <returns>Empty if the program does not tell; the start of a member then reports what is wrong with it.</returns>
     private static string ReadVersion(string path)
     {
-        using var process = new Process();
-        process.StartInfo = new ProcessStartInfo(path, ["--version"])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
+        using var timeout = new CancellationTokenSource(VersionTimeout, TimeProvider.System);
+        var command = new Command(path).WithArguments("--version").WithValidation(CommandResultValidation.None);
         try
         {
-            process.Start();
+            return command.ExecuteBufferedAsync(timeout.Token).GetAwaiter().GetResult().StandardOutput;
         }
-        catch (Win32Exception)
+        catch (Exception e) when (e is Win32Exception or OperationCanceledException)
         {
             return "";
         }
-
-        if (process.WaitForExit(VersionTimeout))
-        {
-            return process.StandardOutput.ReadLine() ?? "";
-        }
-
-        process.Kill(entireProcessTree: true);
-        return "";
     }
 }
 

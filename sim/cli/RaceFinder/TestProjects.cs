@@ -1,8 +1,9 @@
 using System.ComponentModel;
-using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using CliWrap;
+using CliWrap.Buffered;
 using Vigil.Sim.Control;
 
 namespace Vigil.Sim.Cli.RaceFinder;
@@ -72,22 +73,13 @@ internal sealed partial class TestProjects(string? configuration, string? framew
 
     private static async Task<string> DotnetAsync(string[] arguments, CancellationToken stop)
     {
-        var start = new ProcessStartInfo("dotnet", arguments)
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            StandardOutputEncoding = Encoding.UTF8,
-            Environment = { ["DOTNET_NOLOGO"] = "1" },
-        };
+        var dotnet = new Command("dotnet").WithArguments(arguments).WithValidation(CommandResultValidation.None)
+            .WithEnvironmentVariables(static variables => variables.Set("DOTNET_NOLOGO", "1"));
         try
         {
-            using var process = Process.Start(start) ?? throw new Win32Exception();
-            await using var stopping = stop.Register(() => process.Kill(entireProcessTree: true));
-            var said = await Task.WhenAll(
-                process.StandardOutput.ReadToEndAsync(stop), process.StandardError.ReadToEndAsync(stop));
-            await process.WaitForExitAsync(stop);
-            return process.ExitCode == 0 ? said[0]
-                : throw new ControlledTestException($"dotnet {arguments[0]} failed:\n{string.Concat(said).Trim()}");
+            var (exitCode, output, errors) = await dotnet.ExecuteBufferedAsync(Encoding.UTF8, stop);
+            return exitCode == 0 ? output
+                : throw new ControlledTestException($"dotnet {arguments[0]} failed:\n{(output + errors).Trim()}");
         }
         catch (Win32Exception failure)
         {
