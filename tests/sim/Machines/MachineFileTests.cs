@@ -87,6 +87,23 @@ public sealed class MachineFileTests
         executions: 2);
 
     [Fact]
+    public async Task A_fault_can_begin_at_a_preallocation() => Assert.Contains(
+        "The file exists",
+        await OnMachines.FailAsync(static async world =>
+        {
+            var path = "";
+            var call = world.Host!.BeforeCallAsync(static _ => true);
+            var machine = world.Start("machine", _ =>
+            {
+                path = Path.GetFullPath("log");
+                File.OpenHandle(path, FileMode.CreateNew, FileAccess.Write, preallocationSize: 1000).Dispose();
+            });
+            await Task.WhenAny(call, machine.Completion);
+            world.Check(!call.IsCompleted || !File.Exists(path), "The file exists when the fault begins.");
+        }),
+        StringComparison.Ordinal);
+
+    [Fact]
     [Trait("Category", "Long")]
     public Task The_wall_clock_outlasts_a_restart_and_the_uptime_outlasts_a_kill() => OnMachines.CheckAsync(
         static async world =>
