@@ -70,7 +70,7 @@ public sealed class FailingDiskTests : IDisposable
         var member = Start(
             _folder.FullName,
             "serve", "--data-dir", DataDir, "--listen-client-urls", $"http://{_endpoint}",
-            "--listen-peer-urls", $"http://127.0.0.1:{Ports.Next()}");
+            "--listen-peer-urls", $"http://127.0.0.1:{Ports.Next()}", "--warning-unary-request-duration", "1h");
         await member.ReadAsync("The data are in ");
         return member;
     }
