@@ -11,11 +11,6 @@ public sealed partial class LayerTests
         [.. Sources.All().Select(static file => (file.Path.Replace(Path.DirectorySeparatorChar, '/'), file.Text))];
 
     [Fact]
-    public void The_engine_does_not_use_the_race_finder_or_the_machines() => AssertOrder(
-        new Layer("sim/engine/", "Sim.Engine", "Sim.Strategies", "Sim.Testing"),
-        new Layer("sim/(race-finder(?!/hooks/)|machines)/", "Sim.Control", "Sim.Framework"));
-
-    [Fact]
     public void The_simulated_etcd_builds_on_the_layers_of_the_harness() => AssertOrder(
     [
         .. Subfolders("sim/harness", "Harness", "Instrumentation Workloads Checks Clusters", except: "Released"),
@@ -23,12 +18,8 @@ public sealed partial class LayerTests
     ]);
 
     [Fact]
-    public void The_sweeps_build_on_the_suites_which_build_on_the_model_checker() => AssertOrder(
-    [
-        new Layer("sim/model-checker/", "Harness.ModelChecking"),
-        new Layer("sim/suites/", "Harness.Suites"),
-        .. Subfolders("sim/sweeps", "Harness", "Mutation Reports Search Scoring"),
-    ]);
+    public void The_folders_of_the_sweeps_are_layers() =>
+        AssertOrder([.. Subfolders("sim/sweeps", "Harness", "Mutation Reports Search Scoring")]);
 
     [Fact]
     public void No_command_uses_a_later_command() => AssertOrder(

@@ -14,6 +14,9 @@ internal static class CodeNames
     /// <summary>Weak references, so that assemblies can be unloaded.</summary>
     private static readonly ConditionalWeakTable<Assembly, StrongBox<bool>> OfFramework = [];
 
+    /// <summary>Whether the assembly with a name is the engine or the race finder.</summary>
+    public static bool IsSimulator(string? assembly) => assembly is "Vigil.Simulation.Engine" or "Vigil.Simulation";
+
     /// <summary>The method of a state machine or a lambda: <c>LockService.Acquire</c>.</summary>
     public static string Of(MethodBase method)
     {

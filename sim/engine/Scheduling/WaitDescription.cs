@@ -26,7 +26,7 @@ internal static class WaitDescription
         for (var depth = 0; depth < MaxDepth && MachineOf(at) is { } machine; depth++)
         {
             var type = machine.GetType();
-            if (type.Assembly != typeof(WaitDescription).Assembly)
+            if (!CodeNames.IsSimulator(type.Assembly.GetName().Name))
             {
                 methods.Add(nameOf?.Invoke(machine) ?? CodeNames.Of(type));
             }

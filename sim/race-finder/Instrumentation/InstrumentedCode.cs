@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Vigil.Sim.Engine.Scheduling;
 
 namespace Vigil.Sim.Control.Instrumentation;
 
@@ -44,5 +45,5 @@ internal static class InstrumentedCode
     private static bool Tells(Assembly assembly) => Assemblies.GetOrAdd(
         assembly,
         static assembly => new StrongBox<bool>(
-            assembly == typeof(InstrumentedCode).Assembly || Has(assembly.GetName().Name ?? ""))).Value;
+            assembly.GetName().Name is { } name && (CodeNames.IsSimulator(name) || Has(name)))).Value;
 }

@@ -12,6 +12,6 @@ internal sealed class EtcdAssemblies(string tests)
     public bool IsShared(string name) => _isUsed && name is "Vigil.Seams" or "Grpc.Core.Api";
 
     /// <summary>Whether an assembly belongs to the server, whose steps must not be preempted.</summary>
-    public bool IsServer(string name) => _isUsed && name is "Vigil.Harness" or "Vigil.Suites" or "Vigil.Model"
+    public bool IsServer(string name) => _isUsed && name is "Vigil.Harness" or "Vigil.Model"
         or "Vigil.Api" or "Vigil.Core" or "Vigil.Raft" or "Vigil.Storage" or "Vigil.Replica" or "Vigil.Server";
 }

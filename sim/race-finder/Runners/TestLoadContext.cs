@@ -4,6 +4,7 @@ using System.Reflection.PortableExecutable;
 using System.Runtime.Loader;
 using System.Text.Json;
 using Vigil.Sim.Control.Races;
+using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Testing.Hosting;
 
 namespace Vigil.Sim.Control.Runners;
@@ -21,8 +22,8 @@ internal sealed class TestLoadContext(
     string path, InstrumentedCopies copies, Func<string, bool> isInstrumented, TestLoadContext? lasting = null)
     : AssemblyLoadContext("tests", isCollectible: lasting is not null)
 {
-    /// <summary>The assembly that the tests share with the simulator, because both must use the same types.</summary>
-    public const string Shared = "Vigil.Simulation";
+    /// <summary>The beginning of the names of the simulation's assemblies.</summary>
+    private const string Simulation = "Vigil.Simulation";
 
     private static readonly string? BaseFolder = Path.GetDirectoryName(typeof(object).Assembly.Location);
 
@@ -84,7 +85,7 @@ internal sealed class TestLoadContext(
                 select Path.GetFileNameWithoutExtension(file.Name));
         }
 
-        projects.RemoveWhere(static name => name == Shared || name.StartsWith($"{Shared}.", StringComparison.Ordinal));
+        projects.RemoveWhere(static name => $"{name}.".StartsWith($"{Simulation}.", StringComparison.Ordinal));
         return projects;
     }
 
@@ -137,7 +138,8 @@ internal sealed class TestLoadContext(
             return lasting.LoadFromAssemblyName(assemblyName);
         }
 
-        var local = name == Shared || _etcd.IsShared(name) ? null : Beside(assemblyName);
+        // The tests share the simulator's assemblies, because both must use the same types.
+        var local = CodeNames.IsSimulator(name) || _etcd.IsShared(name) ? null : Beside(assemblyName);
         return local is not null && (shared is null || LaterAssemblies.Replaces(local, InUse(shared)))
             ? LoadFile(local)
             : shared is not null
