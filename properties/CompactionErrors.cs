@@ -99,7 +99,8 @@ public sealed class CompactionErrors : GuaranteeTests
         .Classify(executions.Any(ThreeMembers.WatchSpannedElection), "a watch spanned an election", atLeastPercent: 45)
         .Classify(executions.Any(ThreeMembers.WatchChangedMember), "a watch changed its member", atLeastPercent: 40);
 
-    private protected override Workload Generate(ChoiceStream choices) => DenseGenerators.CompactionErrors(choices);
+    private protected override Workload Generate(ChoiceStream choices) =>
+        WorkloadProfiles.CompactionErrors.Draw(choices);
 
     private protected override StepWeights Weights => new(Requests: 2, Watches: 2, Compactions: 5);
 

@@ -9,7 +9,6 @@ using Vigil.Properties.Support;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Tests.Support;
 using Xunit;
@@ -75,8 +74,8 @@ public sealed class GapFreeWatches : GuaranteeTests
 
     private protected override Workload Generate(ChoiceStream choices) =>
         new WorkloadRandom(choices).Chance("repeated reconnects", 60)
-            ? ReconnectGenerator.Generate(choices)
-            : DenseGenerators.GapFreeWatches(choices);
+            ? WorkloadProfiles.Reconnects.Draw(choices)
+            : WorkloadProfiles.GapFreeWatches.Draw(choices);
 
     private protected override StepWeights Weights => new(Requests: 1, Watches: 4, Compactions: 1);
 

@@ -77,7 +77,7 @@ public sealed class LinearizableRevisions : GuaranteeTests
 
     private protected override Workload Generate(ChoiceStream choices)
     {
-        var workload = DenseGenerators.LinearizableRevisions(choices);
+        var workload = WorkloadProfiles.LinearizableRevisions.Draw(choices);
         var racing = workload.Clients.Select(client => new ClientScript([new PutStep(0, true), .. client.Steps]));
         var startsWithRace = new WorkloadRandom(choices).Chance("racing puts", 60);
         return startsWithRace ? workload with { Clients = [.. racing] } : workload;

@@ -10,7 +10,7 @@ namespace Vigil.Properties.Clusters;
 internal static class ClusterWorkloads
 {
     private static readonly Gen<Workload> Any =
-        Case.Generate(static choices => WorkloadGenerator.Draw(choices, WorkloadScope.OfCluster(3, 5)));
+        Case.Generate(static choices => WorkloadProfile.OfCluster(3, 5).Draw(choices));
 
     /// <summary>The leader fails or moves during watched writes.</summary>
     public static Gen<Workload> LeaderChanges { get; } = Any.Select(static workload => workload with

@@ -1,6 +1,7 @@
 using Vigil.Properties.Support;
 using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Harness.Workloads.Faults;
 using Vigil.Sim.Strategies;
 using Xunit;
@@ -23,7 +24,7 @@ public sealed class HostilePeerProperties
     [InlineData(100, true)]
     public void An_attacker_at_the_peer_port_violates_no_property(int secretPercent, bool amongOthers)
     {
-        var scope = DeliberateBugs.ScopeFor("TrustRoles") with { PeerSecretPercent = secretPercent };
+        var scope = DeliberateBugs.ScopeFor("TrustRoles").With(Feature.PeerSecret, secretPercent);
         var faults = amongOthers
             ? scope.Faults with
             {

@@ -13,10 +13,9 @@ namespace Vigil.Properties.Server;
 /// <summary>The workloads of the sweeps as tests of the library that users get.</summary>
 public sealed class WorldProperties
 {
-    private static readonly WorkloadScope Server = new() { Added = AdditionShares.Dense };
-    private static readonly WorkloadScope Clusters = WorkloadScope.Clusters with { Added = AdditionShares.Dense };
-    private static readonly WorkloadScope Checkpoints =
-        WorkloadScope.Clusters with { Added = new AdditionShares { Checkpoints = 100 } };
+    private static readonly WorkloadProfile Server = WorkloadProfiles.Server.Densely();
+    private static readonly WorkloadProfile Clusters = WorkloadProfiles.Clusters.Densely();
+    private static readonly WorkloadProfile Checkpoints = WorkloadProfiles.Clusters.With(Feature.Checkpoints, 100);
 
     [Fact]
     [Trait("Category", "Slow")]

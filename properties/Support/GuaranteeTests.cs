@@ -111,7 +111,7 @@ public abstract class GuaranteeTests
     private Gen<Case> Cases(Gen<Strategy> strategies, int schedules) =>
         from workload in Gen.Frequency(
             (3, Case.Generate(Generate)),
-            (2, Case.Generate(choices => OptionAdditions.Add(choices, Generate(choices)))))
+            (2, Case.Generate(choices => WorkloadGenerator.WithAllOptions(choices, Generate(choices)))))
         from strategy in strategies
         from seed in Case.Seeds
         select new Case(workload, strategy, seed, schedules);

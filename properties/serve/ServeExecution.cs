@@ -35,8 +35,8 @@ internal sealed class ServeExecution
     public static Task RunAsync(SimWorld world, DisturbanceOptions? disturbance = null)
     {
         var faults = FaultOptions.Cluster with { Kinds = ServeFaults.Kinds, MaxDrift = 0 };
-        var scope = WorkloadScope.OfCluster(3) with { Faults = faults };
-        return new ServeExecution(world, WorkloadGenerator.Draw(world.Scheduler.Choices, scope)).RunAsync(disturbance);
+        var scope = WorkloadProfile.OfCluster(3) with { Faults = faults };
+        return new ServeExecution(world, scope.Draw(world.Scheduler.Choices)).RunAsync(disturbance);
     }
 
     private async Task RunAsync(DisturbanceOptions? disturbance)

@@ -1,5 +1,6 @@
 using Vigil.Sim.Harness.Checks.History;
 using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Etcd;
@@ -22,7 +23,7 @@ public static class EtcdProperties
         ArgumentNullException.ThrowIfNull(connect);
         world.HasStableSites = true;
         var history = new HistoryRecorder(world.Clock);
-        await Task.WhenAll(AdapterScripts.Generate(world).Select((steps, number) => world.Start(
+        await Task.WhenAll(DrawScripts(world).Select((steps, number) => world.Start(
             AdapterCaller.NameOf(number),
             process => new AdapterCaller(world, process, connect(process), history, number) { IsTraced = true }
                 .RunAsync(steps)).Completion));
@@ -44,7 +45,7 @@ public static class EtcdProperties
         }
 
         var history = new HistoryRecorder(etcd.World.Clock);
-        var clients = Task.WhenAll(AdapterScripts.Generate(etcd.World).Select((steps, number) => etcd.StartClient(
+        var clients = Task.WhenAll(DrawScripts(etcd.World).Select((steps, number) => etcd.StartClient(
             AdapterCaller.NameOf(number),
             app => new AdapterCaller(etcd.World, app.Process, connect(app), history, number).RunAsync(steps))
             .Completion));
@@ -56,6 +57,9 @@ public static class EtcdProperties
         await etcd.SettleAsync();
         Judge(etcd.World, history, etcd.HasOneMember);
     }
+
+    private static IEnumerable<IReadOnlyList<ScriptStep>> DrawScripts(SimWorld world) =>
+        WorkloadProfiles.AnyProperty.Draw(world.Scheduler.Choices).Clients.Select(static client => client.Steps);
 
     private static void Judge(SimWorld world, HistoryRecorder recorder, bool hasOneMember)
     {

@@ -25,8 +25,8 @@ internal sealed class EtcdServers(SimWorld world, IServers host, StoreHistory hi
 
     private ActiveFault? _isolation;
 
-    /// <summary>Varies the store and the faults.</summary>
-    public Variation Variation { get; private init; } = Variation.None;
+    /// <summary>Varies the store and the faults. Vigil's own suites vary their servers themselves.</summary>
+    public Variation Variation { get; private init; } = new(world: null);
 
     /// <summary>The names of the members.</summary>
     public IReadOnlyList<string> Names => host.Names;
@@ -72,7 +72,7 @@ internal sealed class EtcdServers(SimWorld world, IServers host, StoreHistory hi
             var server = new ServerHost(
                 world.Scheduler, world.Network, store, OnException, Limits, OnViolation, leaseIds: new(), auth: auth)
             {
-                KeepsUsers = variation.IsCurrent,
+                KeepsUsers = true,
             };
             return new EtcdServers(world, server, history) { Variation = variation };
         }
@@ -110,7 +110,7 @@ internal sealed class EtcdServers(SimWorld world, IServers host, StoreHistory hi
     public async Task WaitUntilReadyAsync()
     {
         await WaitForLeaderAsync();
-        while (Variation.IsCurrent && !Members.All(member => Members.All(member.KnowsToHaveRun)))
+        while (!Members.All(member => Members.All(member.KnowsToHaveRun)))
         {
             await world.Delay(PollInterval);
         }
@@ -149,12 +149,6 @@ internal sealed class EtcdServers(SimWorld world, IServers host, StoreHistory hi
     /// <summary>Kills a member. Healing starts it again.</summary>
     public ActiveFault Kill(string member)
     {
-        if (host is ServerHost { KeepsUsers: false } && Root.Password is not null)
-        {
-            // In a schedule of 1effb062, the clients of this server only lose their connections.
-            return new ActiveFault(static () => { });
-        }
-
         host.Kill(IndexOf(member), isSilent: false);
         if (host is ServerHost server)
         {

@@ -26,7 +26,7 @@ internal sealed record Setup(Suite Suite)
     public ActiveMutant Mutant { get; init; }
 
     /// <summary>Limits for generated workloads that no scope has; null to use <see cref="Scope"/>.</summary>
-    public WorkloadScope? Limits { get; init; }
+    public WorkloadProfile? Limits { get; init; }
 
     /// <summary>The input of a <see cref="WorkloadSuite"/>; null to generate it from the choices.</summary>
     public Workload? Workload { get; init; }

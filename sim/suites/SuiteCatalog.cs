@@ -1,4 +1,3 @@
-using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Suites.Auth;
 using Vigil.Sim.Harness.Suites.Client;
 using Vigil.Sim.Harness.Suites.Embedded;
@@ -27,19 +26,15 @@ internal static class SuiteCatalog
     ];
 
     /// <summary>One in-memory server, with clients and faults.</summary>
-    public static WorkloadSuite Server { get; } = new("Server", WorkloadScopes.OfServer)
+    public static WorkloadSuite Server { get; } = new("Server", WorkloadProfiles.OfServer)
     {
         GuidedShare = 150,
         Executions = 1_500,
         Cost = 1,
-        Generators = new Dictionary<string, Func<ChoiceStream, Workload>>
-        {
-            [ReconnectGenerator.Scope] = ReconnectGenerator.Generate,
-        },
     };
 
     /// <summary>Clusters of members with disks, with clients and faults.</summary>
-    public static WorkloadSuite Clusters { get; } = new("Clusters", WorkloadScopes.OfClusters)
+    public static WorkloadSuite Clusters { get; } = new("Clusters", WorkloadProfiles.OfClusters)
     {
         GuidedShare = 20,
         Executions = 300,
@@ -211,13 +206,11 @@ internal static class SuiteCatalog
     };
 
     /// <summary>One in-memory server, with the dense workloads of the three main properties.</summary>
-    public static WorkloadSuite Properties { get; } = new(
-        "Properties", new Dictionary<string, WorkloadScope> { [""] = new() })
+    public static WorkloadSuite Properties { get; } = new("Properties", WorkloadProfiles.OfProperties)
     {
         GuidedShare = 90,
         Executions = 1_500,
         Cost = 1,
-        Generators = DenseGenerators.Scopes,
     };
 
     /// <summary>Replays the model checker's counterexamples. No search samples it, so the list omits it.</summary>

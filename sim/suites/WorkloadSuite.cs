@@ -10,22 +10,18 @@ namespace Vigil.Sim.Harness.Suites;
 
 /// <summary>A suite whose input is a <see cref="Workload"/>, and whose history the oracle checks.</summary>
 /// <param name="Name">Its name.</param>
-/// <param name="Limits">The limits of the general workload generator in each scope.</param>
-internal sealed record WorkloadSuite(string Name, IReadOnlyDictionary<string, WorkloadScope> Limits) : Suite(Name)
+/// <param name="Limits">The profile of each scope.</param>
+internal sealed record WorkloadSuite(string Name, IReadOnlyDictionary<string, WorkloadProfile> Limits) : Suite(Name)
 {
-    /// <summary>The scopes that have their own generator.</summary>
-    public IReadOnlyDictionary<string, Func<ChoiceStream, Workload>> Generators { get; init; } =
-        new Dictionary<string, Func<ChoiceStream, Workload>>();
-
     /// <inheritdoc/>
     public override IReadOnlyList<string> Laws => [.. Law.All.Select(static law => law.Name)];
 
     /// <inheritdoc/>
-    public override IReadOnlyList<string> Scopes =>
-        [.. Limits.Keys.Concat(Generators.Keys).Except([""]).Order(StringComparer.Ordinal)];
+    public override IReadOnlyList<string> Scopes => [.. Limits.Keys.Except([""]).Order(StringComparer.Ordinal)];
 
     /// <inheritdoc/>
-    public override string WidestScope => Limits.ContainsKey(WorkloadScopes.Dense) ? WorkloadScopes.Dense : "";
+    public override string WidestScope =>
+        Limits.ContainsKey(WorkloadProfiles.DenseScope) ? WorkloadProfiles.DenseScope : "";
 
     /// <inheritdoc/>
     public override int ShrinkExecutions => 20_000;
@@ -61,14 +57,9 @@ internal sealed record WorkloadSuite(string Name, IReadOnlyDictionary<string, Wo
 
     private Workload Generate(Setup setup, ChoiceStream choices)
     {
-        if (Generators.TryGetValue(setup.Scope, out var generate))
-        {
-            return generate(choices);
-        }
-
         var limits = setup.Limits ?? Limits[setup.Scope];
         limits = setup.Members.Count > 0 ? limits with { Members = setup.Members } : limits;
-        return WorkloadGenerator.Draw(choices, setup.IsSlow ? limits.Slowly() : limits);
+        return (setup.IsSlow ? limits.Slowly() : limits).Draw(choices);
     }
 
     private static SuiteRun Check(Setup setup, ExecutionReport report, MessageLog? log)

@@ -47,7 +47,7 @@ public sealed class AdapterTests
     }
 
     [Fact]
-    public void A_schedule_of_1effb062_replays_exactly() => Cases.AssertReplays("store", world =>
+    public void A_schedule_of_1effb062_is_found_again() => Cases.AssertFoundAgain("store", world =>
     {
         var store = new ListStore("no catch-up") { Features = AdapterFeatures.None };
         return EtcdProperties.CheckStoreAsync(world, _ => store);

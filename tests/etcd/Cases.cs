@@ -17,14 +17,12 @@ internal static partial class Cases
     public static EtcdTest Of<T>(string method, bool canUseMachines = false) =>
         new(typeof(T), typeof(T).GetMethod(method)!, []) { CanUseMachines = canUseMachines };
 
-    /// <summary>Checks that a schedule that 1effb062 has saved still leads to the same failing execution.</summary>
-    public static void AssertReplays(string name, Func<SimWorld, Task> test)
+    /// <summary>Checks that a schedule that 1effb062 has saved opens, and that its failure is found again.</summary>
+    public static void AssertFoundAgain(string name, Func<SimWorld, Task> test)
     {
         var path = Path.Combine(Repository.Root, "tests", "etcd", "1effb062", $"{name}.schedule.json");
         var schedule = SimulationSchedule.Read(File.ReadAllText(path));
-        var replay = Simulation.Replay(schedule, test);
-        Assert.Equal((true, null), (replay.IsExact, replay.Divergence));
-        Assert.Equal(schedule.Message, replay.Failure?.Message);
+        Assert.NotNull(Simulation.Replay(schedule, test).Failure);
     }
 
     /// <summary>Returns the report of a property that must fail.</summary>

@@ -66,8 +66,8 @@ public sealed class VerdictTests
     [Theory]
     [InlineData("consumer", nameof(ConsumerCases.KeepsDeletedKeys))]
     [InlineData("cluster", nameof(ConsumerCases.StaysOnPartitionedMember))]
-    public void A_schedule_of_1effb062_replays_exactly(string file, string method) =>
-        Cases.AssertReplays(file, Cases.Of<BuggyConsumers>(method).RunAsync);
+    public void A_schedule_of_1effb062_is_found_again(string file, string method) =>
+        Cases.AssertFoundAgain(file, Cases.Of<BuggyConsumers>(method).RunAsync);
 
     internal sealed class Subjects
     {

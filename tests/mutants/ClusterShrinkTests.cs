@@ -32,7 +32,7 @@ public sealed class ClusterShrinkTests
     [Fact]
     public void Any_range_of_items_can_be_removed_from_a_workload_part()
     {
-        var workload = ClusterWorkload.Create();
+        var workload = FixedWorkloads.Cluster;
         foreach (var part in WorkloadParts.All)
         {
             var count = part.Count(workload);

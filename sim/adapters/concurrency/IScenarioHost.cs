@@ -8,9 +8,6 @@ internal interface IScenarioHost
     /// <summary>Whether the execution has ended, so that later results are meaningless.</summary>
     bool IsOver { get; }
 
-    /// <summary>False for a schedule of 1effb062, whose values are compared by their text.</summary>
-    bool ComparesStructure { get; }
-
     /// <summary>Whether other threads can run while a returned sequence is enumerated.</summary>
     bool PreemptsEnumerations { get; }
 

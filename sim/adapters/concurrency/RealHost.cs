@@ -16,9 +16,6 @@ internal sealed class RealHost : IScenarioHost
     public bool IsOver => false;
 
     /// <inheritdoc/>
-    public bool ComparesStructure => true;
-
-    /// <inheritdoc/>
     public bool PreemptsEnumerations => false;
 
     /// <inheritdoc/>

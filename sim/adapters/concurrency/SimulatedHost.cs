@@ -10,17 +10,14 @@ namespace Vigil.Sim.Concurrency;
 /// <param name="control">Controls the execution.</param>
 /// <param name="specification">The declaration.</param>
 /// <param name="variant">The <see cref="GeneratedInput.Variant"/>.</param>
-internal sealed class SimulatedHost(ScenarioControl control, Specification specification, ScenarioVariant? variant)
+internal sealed class SimulatedHost(ScenarioControl control, Specification specification, ScenarioVariant variant)
     : IScenarioHost
 {
-    /// <summary>The seed of the calls' random values; null for a schedule of 1effb062.</summary>
-    private readonly ulong? _seed = variant is null ? null : control.NextSeed();
+    /// <summary>The seed of the calls' random values.</summary>
+    private readonly ulong _seed = control.NextSeed();
 
     /// <inheritdoc/>
     public bool IsOver => control.IsOver;
-
-    /// <inheritdoc/>
-    public bool ComparesStructure => variant is not null;
 
     /// <inheritdoc/>
     public bool PreemptsEnumerations => variant == ScenarioVariant.PreemptedEnumerations;
@@ -105,17 +102,12 @@ internal sealed class SimulatedHost(ScenarioControl control, Specification speci
     /// <inheritdoc/>
     public object Create(Func<object> factory)
     {
-        if (_seed is not { } seed)
-        {
-            return factory();
-        }
-
         if (specification.IsOwnModel)
         {
             control.BeginSteadyRun();
         }
 
-        ScenarioCall.Enter(new ScenarioCall(seed) { IsFactory = true });
+        ScenarioCall.Enter(new ScenarioCall(_seed) { IsFactory = true });
         try
         {
             return factory();
@@ -129,12 +121,7 @@ internal sealed class SimulatedHost(ScenarioControl control, Specification speci
     /// <inheritdoc/>
     public ScenarioCall? Enter(int index)
     {
-        if (_seed is not { } seed)
-        {
-            return null;
-        }
-
-        var call = new ScenarioCall(StepId.Mix(seed, (ulong)index + 1));
+        var call = new ScenarioCall(StepId.Mix(_seed, (ulong)index + 1));
         ScenarioCall.Enter(call);
         return call;
     }

@@ -49,7 +49,7 @@ internal static class BenchCommand
 
     private static int Run(int rounds, int checkerOperations, IWorkers workers, int count)
     {
-        var server = new SweepOptions { Workload = ReconnectWorkload.Create(), Executions = 300 };
+        var server = new SweepOptions { Workload = FixedWorkloads.Reconnects, Executions = 300 };
         MeasureByTurns(
             rounds,
             [
@@ -59,7 +59,7 @@ internal static class BenchCommand
                 new($"Pct3, {count} workers", server with { Strategy = Strategy.Pct3 }, workers),
                 .. Searches.OfCoyote.Select(by => new Row($"{by}", server with { Strategy = by })),
             ]);
-        var cluster = new SweepOptions { Workload = ClusterWorkload.Create(), Executions = 30 };
+        var cluster = new SweepOptions { Workload = FixedWorkloads.Cluster, Executions = 30 };
         MeasureByTurns(
             rounds,
             [

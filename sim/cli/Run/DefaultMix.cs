@@ -1,5 +1,6 @@
 using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Strategies;
 
 namespace Vigil.Sim.Cli.Run;
@@ -11,7 +12,7 @@ internal static class DefaultMix
     private static readonly (Setup Setup, int Percent)[] Systems =
     [
         (new(SuiteCatalog.Server), 70),
-        (new(SuiteCatalog.Server) { Scope = ReconnectGenerator.Scope }, 29),
+        (new(SuiteCatalog.Server) { Scope = WorkloadProfiles.ReconnectScope }, 29),
         (new(SuiteCatalog.Clusters) { Members = [3] }, 1),
     ];
 

@@ -3,6 +3,7 @@ using System.Globalization;
 using Vigil.Sim.Cli.Sweeps;
 using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Harness.Suites.Raft;
 using Vigil.Sim.Strategies;
 
@@ -54,7 +55,7 @@ internal sealed class SearchRun(ParseResult parsed, IReadOnlyList<SuiteSearch> s
 
     private static string DescribeSystem(Setup setup) =>
         (setup.Members is [var members] ? $"{members} members" : "one server")
-        + (setup.Scope == ReconnectGenerator.Scope ? ", reconnecting watches" : ", all features");
+        + (setup.Scope == WorkloadProfiles.ReconnectScope ? ", reconnecting watches" : ", all features");
 
     private static string DescribeShare(string what, IEnumerable<SearchResult> results)
     {

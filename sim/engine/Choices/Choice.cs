@@ -28,11 +28,15 @@ public readonly record struct Choice(ChoiceKind Kind, string Site, int Bound, in
         ];
     }
 
+    /// <summary>Parses a kind. Stored schedules also use the name Addition for a workload's choice.</summary>
+    internal static bool TryParseKind(string name, out ChoiceKind kind) =>
+        Enum.TryParse(name == "Addition" ? nameof(ChoiceKind.Workload) : name, out kind);
+
     private static Choice Parse(string text)
     {
         var parts = text.Split(':');
         return parts.Length == 4
-            && Enum.TryParse<ChoiceKind>(parts[0], out var kind)
+            && TryParseKind(parts[0], out var kind)
             && int.TryParse(parts[2], NumberStyles.None, CultureInfo.InvariantCulture, out var bound)
             && int.TryParse(parts[3], NumberStyles.None, CultureInfo.InvariantCulture, out var value)
             && value < bound

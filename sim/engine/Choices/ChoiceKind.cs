@@ -24,12 +24,6 @@ public enum ChoiceKind
     /// <summary>Which unsynced data survives a crash, and whether a disk fails.</summary>
     Disk = 5,
 
-    /// <summary>
-    /// An optional addition to a workload. Additions use a separate random stream, so a new kind of addition does not
-    /// change the rest of a seed's execution.
-    /// </summary>
-    Addition = 6,
-
     /// <summary>Whether an operation of a test runs (1) or is skipped (0). Only shrinking adds these choices.</summary>
     Operation = 7,
 }

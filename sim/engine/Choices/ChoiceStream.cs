@@ -44,7 +44,7 @@ internal sealed class ChoiceStream(IChooser chooser)
             return 0;
         }
 
-        if (Owner is { } owner && kind is ChoiceKind.Workload or ChoiceKind.Addition or ChoiceKind.Operation)
+        if (Owner is { } owner && kind is ChoiceKind.Workload or ChoiceKind.Operation)
         {
             site = Operations.SiteOf(owner(), site);
         }

@@ -10,18 +10,8 @@ internal sealed class RandomWalk(ulong seed) : IChooser
 
     private ulong _state = seed;
 
-    /// <summary>
-    /// The distance from a seed to the start of its stream of additions, such that the first few seeds, which
-    /// documents show, have none.
-    /// </summary>
-    private const ulong AdditionsAt = 560UL << 32;
-
-    /// <summary>The state of the stream of additions.</summary>
-    private ulong _additions = unchecked(seed + AdditionsAt);
-
     /// <inheritdoc/>
-    public int Choose(ChoiceKind kind, string site, int bound) =>
-        Draw(ref kind == ChoiceKind.Addition ? ref _additions : ref _state, bound);
+    public int Choose(ChoiceKind kind, string site, int bound) => Draw(ref _state, bound);
 
     /// <summary>The answer at an index of a seed's stream, without drawing those before it.</summary>
     public static int At(ulong seed, int index, int bound)

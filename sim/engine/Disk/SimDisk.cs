@@ -188,7 +188,7 @@ internal sealed class SimDisk : IDisk
 
     internal int Read(DiskNode node, string name, long offset, Span<byte> buffer)
     {
-        if (Choices.Chance(ChoiceKind.Addition, "disk.read", _image.Faults.FailReadPercent))
+        if (Choices.Chance(ChoiceKind.Disk, "disk.read", _image.Faults.FailReadPercent))
         {
             _image.Refused++;
             throw Failed($"{name} can't be read");

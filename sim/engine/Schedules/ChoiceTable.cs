@@ -98,7 +98,7 @@ internal static class ChoiceTable
     private static (ChoiceKind Kind, string Site) ToSite(string text)
     {
         var parts = text.Split(':', 2);
-        return parts.Length == 2 && Enum.TryParse<ChoiceKind>(parts[0], out var kind)
+        return parts.Length == 2 && Choice.TryParseKind(parts[0], out var kind)
             ? (kind, parts[1])
             : throw new ScheduleFormatException($"The site '{text}' is not valid.");
     }

@@ -70,12 +70,6 @@ public sealed class SimWorld
     /// <summary>Records the trace; null in an execution without a trace.</summary>
     internal TraceRecorder? Trace => _trace;
 
-    /// <inheritdoc cref="TestBounds.Recorded"/>
-    internal IReadOnlyList<Choice>? Recorded { get; init; }
-
-    /// <summary>Whether the replayed schedule is older than a choice that each execution now makes.</summary>
-    internal bool ScheduleLacks(string site) => Recorded?.All(choice => choice.Site != site) == true;
-
     /// <summary>The host, for something that the fast mode does not have.</summary>
     internal IProgramHost HostFor(string what) =>
         Host ?? throw new InvalidOperationException($"{what} is not available in the fast mode. {OtherMode}");

@@ -99,7 +99,7 @@ public sealed record SimulationSchedule
     internal TestReport Run(
         Func<SimWorld, Task> test, IChooser chooser, TraceRecorder? trace = null, bool settles = true)
     {
-        var bounds = new TestBounds(Link, StepsMax, StepsAtOneTimeMax) { Recorded = Choices };
+        var bounds = new TestBounds(Link, StepsMax, StepsAtOneTimeMax);
         return TestExecution.Run(test, chooser, bounds, trace, settles);
     }
 

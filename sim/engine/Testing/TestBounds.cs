@@ -1,4 +1,3 @@
-using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Network;
 
 namespace Vigil.Sim.Testing;
@@ -9,9 +8,6 @@ namespace Vigil.Sim.Testing;
 /// <param name="StepsAtOneTimeMax">The maximum number of steps while virtual time stands still.</param>
 internal sealed record TestBounds(LinkOptions Link, int StepsMax, int StepsAtOneTimeMax)
 {
-    /// <summary>The choices of the schedule that is replayed or shrunk; null in a search.</summary>
-    public IReadOnlyList<Choice>? Recorded { get; init; }
-
     public static TestBounds Of(SimulationOptions options) =>
         new(options.Link, options.StepsMax, options.StepsAtOneTimeMax);
 }

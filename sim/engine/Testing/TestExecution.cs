@@ -40,7 +40,7 @@ internal sealed class TestExecution
         _maxSteps = bounds.StepsMax;
         _findings = new Findings(tracksExceptions: replay is not null);
         _scheduler = new Scheduler(choices) { StepsAtOneTimeMax = bounds.StepsAtOneTimeMax };
-        World = new SimWorld(_scheduler, name, bounds.Link, trace, Break) { Recorded = bounds.Recorded };
+        World = new SimWorld(_scheduler, name, bounds.Link, trace, Break);
         choices.OnTaken = AfterStep;
         Scheduler.Threads?.OnTrace = trace is null ? null : trace.Add;
     }

@@ -4,10 +4,7 @@ using Vigil.Sim.Engine.Network;
 namespace Vigil.Sim.Testing;
 
 /// <summary>Injects the faults of one call of <see cref="SimWorld.Disturb"/>, as the search chooses.</summary>
-/// <remarks>
-/// Value 0 is always the mildest. Each of the <see cref="FaultPatterns"/> has its own choices, so a schedule that was
-/// recorded without them keeps its meaning.
-/// </remarks>
+/// <remarks>Value 0 of each choice is the mildest, so shrinking removes unnecessary faults and patterns.</remarks>
 internal sealed class WorldFaults
 {
     /// <summary>The number of equal parts of the fault-free time, at the end of one of which a fault begins.</summary>

@@ -29,7 +29,7 @@ internal sealed class AdapterCaller(
     public static string NameOf(int number) => $"client-{number}";
 
     /// <summary>Makes the calls. The watches continue afterwards.</summary>
-    public async Task RunAsync(IEnumerable<ScriptStep?> steps)
+    public async Task RunAsync(IEnumerable<ScriptStep> steps)
     {
         if (adapter.Features == AdapterFeatures.None)
         {
@@ -61,7 +61,7 @@ internal sealed class AdapterCaller(
     private bool Has(AdapterFeatures feature) => adapter.Features.HasFlag(feature);
 
     /// <summary>Makes the call of a step, or the nearest call that the adapter supports.</summary>
-    private async Task MakeAsync(ScriptStep? step, string site, string value)
+    private async Task MakeAsync(ScriptStep step, string site, string value)
     {
         var values = 0;
         var requests = new StepRequests(new LeaseBook(), () => _revision, _modRevisions, _ => NextValue());

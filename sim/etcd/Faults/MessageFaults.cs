@@ -1,4 +1,5 @@
 using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Harness.Workloads.Faults;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Etcd;
@@ -25,23 +26,19 @@ internal sealed class MessageFaults(FaultContext context)
     private const int MaxFaults = 3;
 
     /// <summary>Crashes after a response are the most frequent, because no other fault causes them.</summary>
-    private static readonly Kind[] Kinds = [.. Enum.GetValues<Kind>(), Kind.Crash, Kind.Crash];
+    private static readonly FaultKind[] Kinds =
+    [
+        FaultKind.Reset, FaultKind.Partition, FaultKind.SlowLink, FaultKind.Restart, FaultKind.Pause, FaultKind.Restart,
+        FaultKind.Restart,
+    ];
+
     private static readonly MessageMoment[] Moments = [.. Enum.GetValues<MessageMoment>(), MessageMoment.AfterResponse];
 
     private readonly List<Task> _running = [];
-    private Kind[] _kinds = [];
+    private FaultKind[] _kinds = [];
     private int _messagesPerFault;
     private int _firstStep;
     private MessageMoment? _onlyMoment;
-
-    private enum Kind
-    {
-        Reset,
-        Silence,
-        Delay,
-        Crash,
-        Pause,
-    }
 
     /// <summary>Whether the script should have no other faults, whose recovery could repair the damage.</summary>
     public bool IsAlone { get; private set; }
@@ -52,9 +49,9 @@ internal sealed class MessageFaults(FaultContext context)
         var disconnects = context.Allows(EtcdFaults.Disconnect) && context.Servers.Variation.IsOn;
         _kinds = Array.FindAll(Kinds, kind => kind switch
         {
-            Kind.Crash => context.Allows(EtcdFaults.CrashAnywhere),
-            Kind.Pause => context.Allows(EtcdFaults.Pause),
-            Kind.Silence => disconnects || context.Allows(EtcdFaults.HalfOpen),
+            FaultKind.Restart => context.Allows(EtcdFaults.CrashAnywhere),
+            FaultKind.Pause => context.Allows(EtcdFaults.Pause),
+            FaultKind.Partition => disconnects || context.Allows(EtcdFaults.HalfOpen),
             _ => disconnects,
         });
 
@@ -120,24 +117,24 @@ internal sealed class MessageFaults(FaultContext context)
         var isAtWork = client.Machine is { IsAlive: true, IsPaused: false, Completion.IsCompleted: false };
         switch (context.Choose($"{site}.kind", _kinds))
         {
-            case Kind.Reset:
+            case FaultKind.Reset:
                 context.Reset(client, call);
                 break;
-            case Kind.Silence:
+            case FaultKind.Partition:
                 context.Log(client.Name, "disconnected: packets are dropped");
                 var silence = context.Network.Block(Route.Between(client.Name, context.Servers.Names));
                 await ChangeStoreAsync(client, site);
                 context.EndSilence(client, silence, site);
                 context.World.Log(client.Name, "can connect again");
                 break;
-            case Kind.Delay when held is not null:
+            case FaultKind.SlowLink when held is not null:
                 context.Log(client.Name, $"the next {(held == call.Requests ? "request" : "response")} is delayed");
                 await ChangeStoreAsync(client, site);
                 break;
-            case Kind.Crash when isAtWork:
+            case FaultKind.Restart when isAtWork:
                 await context.CrashAsync(client, () => ChangeStoreAsync(client, site));
                 break;
-            case Kind.Pause when isAtWork:
+            case FaultKind.Pause when isAtWork:
                 context.Calls.Expectations.CountFault();
                 await SimFaults.Pause(client.Machine).HealAfterAsync(ChangeStoreAsync(client, site));
                 break;

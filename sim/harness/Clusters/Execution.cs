@@ -159,9 +159,9 @@ internal sealed class Execution
     /// Draws a workload and runs it as a test of <see cref="Simulation"/>, which also notices exceptions that nobody
     /// awaits.
     /// </summary>
-    public static async Task RunAsync(SimWorld world, WorkloadScope scope)
+    public static async Task RunAsync(SimWorld world, WorkloadProfile scope)
     {
-        var workload = WorkloadGenerator.Draw(world.Scheduler.Choices, scope);
+        var workload = scope.Draw(world.Scheduler.Choices);
         var execution = new Execution(world, workload, mutants: default, log: null, trace: null);
         await execution.DriveAsync();
         if (execution.Judge().Violations is [var first, ..])

@@ -39,7 +39,7 @@ internal sealed record ExecutionReport(
 
     /// <summary>The choices after those that drew the workload.</summary>
     public IReadOnlyList<Choice> ScheduleChoices =>
-        [.. Choices.SkipWhile(static choice => choice.Kind is ChoiceKind.Workload or ChoiceKind.Addition)];
+        [.. Choices.SkipWhile(static choice => choice.Kind == ChoiceKind.Workload)];
 
     /// <summary>The choices other than 0, then the steps.</summary>
     public (int, int) Size => (Choices.Count(static choice => choice.Value > 0), Steps);

@@ -1,6 +1,5 @@
 using Grpc.Core;
 using Vigil.Core;
-using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Harness.Checks.History;
 using Vigil.Sim.Harness.Checks.Oracle;
@@ -51,7 +50,7 @@ internal sealed class VigilCluster
         IsCalm = !_draw.Chance("has faults", 75);
         HasDrift = drifts && !IsCalm && _draw.Chance("has drift", 33);
         _faults = IsCalm ? FaultOptions.None : HasDrift ? AllFaults : AllFaults with { MaxDrift = 0 };
-        var scope = WorkloadScope.OfCluster(1, 3, 3, 3) with { Faults = _faults, KnowsOnePercent = 0 };
+        var scope = WorkloadProfile.OfCluster(1, 3, 3, 3).With(Feature.KnowsOneMember, 0) with { Faults = _faults };
         var options = WorkloadGenerator.DrawWorld(_draw, scope) with { UsesGateway = _draw.Chance("gateway", 15) };
         SlowestSync = TimeSpan.FromMilliseconds(options.MemberSyncsMs.DefaultIfEmpty().Max());
         var plan = DrawPlan(options) with { LeaseIds = new DistinctLeaseIds() };
@@ -105,15 +104,9 @@ internal sealed class VigilCluster
     public async Task RunClientsAsync(int count, Func<MachineProcess, int, Task> main)
     {
         var clients = Enumerable.Range(0, count).Select(number => _world.Start(
-            $"client-{number}", WorkloadGenerator.DrawDrift(_draw, _faults), one => main(one, number))).ToArray();
-        var steps = WorkloadGenerator.DrawFaults(_draw, _faults, count, Names.Count);
-        steps.AddRange(PointFaults.Draw(
-            new WorkloadRandom(_world.Scheduler.Choices, ChoiceKind.Addition),
-            AdditionShares.Dense.Points,
-            _faults,
-            count,
-            Names.Count,
-            request: null));
+            $"client-{number}", _faults.DrawDrift(_draw), one => main(one, number))).ToArray();
+        var steps = _faults.Draw(_draw, count, Names.Count);
+        steps.AddRange(_faults.DrawAtPoints(_draw, Feature.Points.DensePercent, count, Names.Count, request: null));
         if (steps.Exists(static step => step.Kind == FaultKind.HostilePeer))
         {
             _world.Network.Tap = new Wiretap(_world.Network, PeerMethods);

@@ -27,7 +27,7 @@ public sealed record SweepOptions
     public IReadOnlyList<string> Laws { get; init; } = [];
 
     /// <summary>The limits for the workloads that are drawn.</summary>
-    public WorkloadScope Scope { get; init; } = new();
+    internal WorkloadProfile Scope { get; init; } = new();
 
     /// <summary>The interval at which executions are repeated to check determinism; 0 for never.</summary>
     public int CheckEvery { get; init; } = 50;

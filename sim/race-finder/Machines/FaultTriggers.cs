@@ -72,7 +72,7 @@ internal sealed class FaultTriggers(ThreadScheduler scheduler, MachineHost host,
     }
 
     /// <summary>Called before a thread runs a database command, such as a commit.</summary>
-    /// <remarks>Only aimed faults count commands, so that the calls keep their numbers in stored schedules.</remarks>
+    /// <remarks>Only an aimed fault starts before a command.</remarks>
     public void BeforeCommand(ControlledThread me, string text)
     {
         if (host.Current is { Machine: var machine } && host.MayWait(me) && IsAimedAt(machine, "command", text))

@@ -19,8 +19,8 @@ internal sealed class GeneratedInput(string site, int seed, IReadOnlyList<int> s
     /// </summary>
     public int? PairScenario { get; init; }
 
-    /// <summary>Selects what the scenario explores; null in a schedule of 1effb062, which has no variants.</summary>
-    public ScenarioVariant? Variant { get; init; }
+    /// <summary>Selects what the scenario explores.</summary>
+    public ScenarioVariant Variant { get; init; }
 
     /// <summary>The mutations of a <see cref="PairScenario"/>, in order.</summary>
     public IReadOnlyList<ScenarioMutation> Mutations { get; init; } = [];
@@ -128,7 +128,9 @@ internal sealed class GeneratedInputs(ChoiceStream choices, ExecutionPlan plan)
         plan.OnRandom?.Invoke();
         var site = $"{SitePrefix}{_all.Count + 1}";
         int? pair = RepeatPlanned(site + PairSuffix) is [var scenario] ? scenario : null;
-        var variant = NextVariant(site);
+        var variant = RepeatPlanned(site + VariantSuffix) is [var index]
+            ? Variants[index]
+            : Variants[choices.Next(ChoiceKind.Workload, site + VariantSuffix, Variants.Length)];
         var mutations = RepeatPlanned(site + MutationSuffix).ConvertAll(static value => new ScenarioMutation(value));
         var planned = RepeatPlanned(site);
         var seed = planned.Count > 0 ? planned[0] : choices.Next(ChoiceKind.Workload, site, int.MaxValue);
@@ -139,16 +141,6 @@ internal sealed class GeneratedInputs(ChoiceStream choices, ExecutionPlan plan)
             Mutations = mutations,
         });
         return _all[^1];
-    }
-
-    private ScenarioVariant? NextVariant(string site)
-    {
-        if (!plan.Inputs.Any(choice => choice.Site == site))
-        {
-            return Variants[choices.Next(ChoiceKind.Workload, site + VariantSuffix, Variants.Length)];
-        }
-
-        return RepeatPlanned(site + VariantSuffix) is [var value] ? Variants[value] : null;
     }
 
     private List<int> RepeatPlanned(string site)

@@ -40,11 +40,11 @@ internal sealed class AuthTest
     /// <summary>Runs one execution. Each <see cref="AuthVerdict"/> is a mark.</summary>
     public static async Task RunAsync(SimWorld world)
     {
-        var jwt = world.Scheduler.Choices.Chance(ChoiceKind.Addition, "jwt", 25)
+        var jwt = world.Scheduler.Choices.Chance(ChoiceKind.Workload, "jwt", 25)
             ? TestCredentials.Hmac(AuthTokenClock.Ttl)
             : null;
-        var hasLibrary = world.Scheduler.Choices.Chance(ChoiceKind.Addition, "library", 40);
-        var hasStreams = world.Scheduler.Choices.Chance(ChoiceKind.Addition, "streams", 50);
+        var hasLibrary = world.Scheduler.Choices.Chance(ChoiceKind.Workload, "library", 40);
+        var hasStreams = world.Scheduler.Choices.Chance(ChoiceKind.Workload, "streams", 50);
         var cluster = await VigilCluster.StartAsync(world, adapt: plan => plan with
         {
             HasUsers = true,

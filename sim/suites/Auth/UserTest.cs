@@ -63,7 +63,7 @@ internal sealed class UserTest
         {
             Texts = [.. Names, .. Names, Names[1], Names[2], new('\u00e4', 37), ModeledUsers.Hashed],
         };
-        var scope = WorkloadScope.OfCluster(1) with { Faults = FaultOptions.None };
+        var scope = WorkloadProfile.OfCluster(1) with { Faults = FaultOptions.None };
         var options = WorkloadGenerator.DrawWorld(_draw, scope) with { MemberSyncsMs = [] };
         var keys = _draw.Below("tokens", 4) switch
         {

@@ -39,7 +39,7 @@ internal sealed class AnyMethodCheck(SimProcess process, VigilClientOptions opti
     /// <summary>Checks one method.</summary>
     public async Task RunAsync()
     {
-        var method = Methods[process.Scheduler.Choices.Next(ChoiceKind.Addition, "method", Methods.Length)];
+        var method = Methods[process.Scheduler.Choices.Next(ChoiceKind.Workload, "method", Methods.Length)];
         var arguments = method.GetParameters().Select(ArgumentOf).ToList();
         var nowhere = new SimNetwork(process.Scheduler, new LinkOptions()).Connect(process, "nowhere");
         await using var client = new VigilClient([nowhere.Intercept(this)], options, process.Clock, process, process);

@@ -62,7 +62,7 @@ internal sealed class AnyStreamCheck(SimProcess process, VigilClientOptions opti
         }
     }
 
-    private int Below(string site, int bound) => process.Scheduler.Choices.Next(ChoiceKind.Addition, site, bound);
+    private int Below(string site, int bound) => process.Scheduler.Choices.Next(ChoiceKind.Workload, site, bound);
 
     /// <summary>Sends some empty parts, and then stops answering pings.</summary>
     private sealed class Server(int parts) : Interceptor

@@ -68,8 +68,6 @@ internal sealed class ClientTest
 
     private async Task RunAsync()
     {
-        // Seeds and stored schedules depend on the order of draws, so this unused one stays.
-        _ = Below("probes", 16);
         var options = DrawOptions();
         var pacing = new Pacing(_process, options, _servers.Count, Fail);
         var connection = new OwnedConnection();

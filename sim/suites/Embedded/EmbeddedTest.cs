@@ -9,7 +9,7 @@ namespace Vigil.Sim.Harness.Suites.Embedded;
 /// <summary>Runs a workload of the server's generator on an embedded store, or another test of this folder.</summary>
 internal static class EmbeddedTest
 {
-    private static readonly WorkloadScope Scope = new() { Added = AdditionShares.Dense };
+    private static readonly WorkloadProfile Scope = WorkloadProfiles.Server.Densely();
 
     /// <summary>Runs one execution.</summary>
     public static Task RunAsync(SimWorld world) => world.Choose("test", 20) switch
@@ -47,7 +47,7 @@ internal static class EmbeddedTest
 
     private static Workload Generate(SimWorld world, WorkloadRandom random, Embedding embedding)
     {
-        var workload = WorkloadGenerator.Draw(world.Scheduler.Choices, Scope);
+        var workload = Scope.Draw(world.Scheduler.Choices);
         var options = workload.World with
         {
             Embedding = embedding,

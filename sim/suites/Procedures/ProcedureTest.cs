@@ -38,7 +38,7 @@ internal sealed class ProcedureTest
     private ProcedureTest(SimWorld world)
     {
         _draw = new WorkloadRandom(world.Scheduler.Choices);
-        var scope = WorkloadScope.OfCluster(1, 2, 3, 3, 3, 4, 5) with { Faults = FaultOptions.None };
+        var scope = WorkloadProfile.OfCluster(1, 2, 3, 3, 3, 4, 5) with { Faults = FaultOptions.None };
         var options = WorkloadGenerator.DrawWorld(_draw, scope) with
         {
             Tuning = (Tuning)_draw.Below("tuning", (int)Tuning.FewMessages),

@@ -158,8 +158,8 @@ internal sealed class RaftConvergence(RaftCluster cluster, RaftMachines machines
 
     /// <summary>Draws the loss early, because no choices are made any more when it happens.</summary>
     private (bool Happens, bool IsLeader) DrawLoss() => (
-        cluster.Choices.Chance(ChoiceKind.Addition, "raft.loss", LossPercent),
-        cluster.Choices.Chance(ChoiceKind.Addition, "raft.loses-leader", LeaderIsLostPercent));
+        cluster.Choices.Chance(ChoiceKind.Workload, "raft.loss", LossPercent),
+        cluster.Choices.Chance(ChoiceKind.Workload, "raft.loses-leader", LeaderIsLostPercent));
 
     /// <summary>
     /// Crashes a voter permanently if at least two others remain. They must elect a leader that can commit.

@@ -115,7 +115,7 @@ internal sealed record RaftSettings
             WritesCommits = Pick("raft.writes-commits", 1, 0) == 1,
             WarmStart = Pick("raft.warm-start", 1, 1, 1, 0) == 1,
         };
-        if (focus is null && choices.Chance(ChoiceKind.Addition, "raft.handovers", HandoversPercent))
+        if (focus is null && choices.Chance(ChoiceKind.Workload, "raft.handovers", HandoversPercent))
         {
             settings = settings with { Focus = RaftFocus.Handovers };
         }

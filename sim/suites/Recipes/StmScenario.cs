@@ -85,7 +85,7 @@ internal sealed class StmScenario(SimWorld world) : IRecipeScenario
             world.Check(Number(await keys.GetAsync(key)) == count, "A transaction does not read its own write.");
         }
 
-        int Below(string site, int bound) => world.Scheduler.Choices.Next(ChoiceKind.Addition, site, bound);
+        int Below(string site, int bound) => world.Scheduler.Choices.Next(ChoiceKind.Workload, site, bound);
     }
 
     private Task ToggleAsync(RecipeWorker worker, Session session) => new Stm(session).RunAsync(

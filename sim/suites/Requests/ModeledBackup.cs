@@ -5,7 +5,6 @@ using Vigil.Core;
 using Vigil.Server;
 using Vigil.Server.Hosting.Migration;
 using Vigil.Server.Mapping;
-using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters.Clients;
 using Vigil.Sim.Harness.Workloads;
@@ -39,7 +38,7 @@ internal sealed class ModeledBackup(SimWorld world, CallInvoker server, ModeledS
         }
 
         byte[] file = [.. content.SkipLast(SHA256.HashSizeInBytes)];
-        var draw = new WorkloadRandom(world.Scheduler.Choices, ChoiceKind.Addition);
+        var draw = new WorkloadRandom(world.Scheduler.Choices);
         for (var left = draw.Below("damaged copies", 6); left > 0; left--)
         {
             ReadDamaged(world, draw, [.. file]);

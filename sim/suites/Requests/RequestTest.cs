@@ -4,7 +4,6 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Client.Namespaces;
 using Vigil.Core;
-using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Disk;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Harness.Checks.Oracle;
@@ -55,8 +54,6 @@ internal sealed class RequestTest
     private readonly List<ModeledStream> _streams = [];
     private readonly List<ModeledBackup> _backups = [];
 
-    /// <summary>Draws what stored schedules may lack.</summary>
-    private readonly WorkloadRandom _more;
     private readonly LibraryRequests _library;
     private int _starts;
 
@@ -64,7 +61,7 @@ internal sealed class RequestTest
     {
         _world = world;
         _draw = new WorkloadRandom(world.Scheduler.Choices);
-        var scope = _draw.Chance("has disk", 35) ? WorkloadScope.OfCluster(1) : new WorkloadScope();
+        var scope = _draw.Chance("has disk", 35) ? WorkloadProfile.OfCluster(1) : new WorkloadProfile();
         var options = WorkloadGenerator.DrawWorld(_draw, scope with { Faults = FaultOptions.None }) with
         {
             MemberSyncsMs = [],
@@ -85,17 +82,16 @@ internal sealed class RequestTest
                 usesGateway: options.UsesGateway)
             : new ClusterHost(world.Scheduler, world.Network, options, ClusterPlan.Of(options, default, Threw, Fail));
         _server = world.Network.Connect(world.Test, _servers.Names[0]);
-        _more = new WorkloadRandom(world.Scheduler.Choices, ChoiceKind.Addition);
         var prefix = _draw.Chance("namespace", 20) ? "n/" : "";
-        var client = LibraryRequests.Connect(world, _more, _server, prefix);
+        var client = LibraryRequests.Connect(world, _draw, _server, prefix);
         if (prefix.Length > 0)
         {
             _server = new NamespaceInvoker(_server, new NamespaceKeys(ByteString.CopyFromUtf8(prefix)));
         }
 
         _store = new ModeledStore(world, _server);
-        _schema = new SchemaRandom(_draw, () => _store.State.Revision) { Variations = _more };
-        _library = new LibraryRequests(world, _more, _schema, _store, client);
+        _schema = new SchemaRandom(_draw, () => _store.State.Revision) { Variations = _draw };
+        _library = new LibraryRequests(world, _draw, _schema, _store, client);
     }
 
     private static RangeRequest All => new() { Key = ByteString.CopyFrom(0), RangeEnd = ByteString.CopyFrom(0) };
@@ -128,10 +124,10 @@ internal sealed class RequestTest
             .. all.SelectMany(one => Enumerable.Repeat(one.Act, one.Weight * _draw.OneOf("weight", Weights))),
         ];
         await StartAsync();
-        var (library, ticks) = (_more.OneOf("library", Percents), _more.OneOf("ticks", Percents) / 4);
+        var (library, ticks) = (_draw.OneOf("library", Percents), _draw.OneOf("ticks", Percents) / 4);
         foreach (var _ in _world.Repeat("request", _draw.OneOf("requests", Lengths)))
         {
-            if (_servers is ClusterHost && _more.Chance("waits", ticks))
+            if (_servers is ClusterHost && _draw.Chance("waits", ticks))
             {
                 // Members save snapshots and delete files at their ticks.
                 await RevokeAsync(within: 5 * ClusterPlan.Tick);
@@ -139,7 +135,7 @@ internal sealed class RequestTest
             }
 
             await RevokeAsync(within: TimeSpan.FromSeconds(1));
-            await SettleAsync(_more.Chance("uses library", library) ? _library.ActAsync : _draw.OneOf("request", acts));
+            await SettleAsync(_draw.Chance("uses library", library) ? _library.ActAsync : _draw.OneOf("request", acts));
         }
 
         await _store.SendAsync(All);
@@ -154,9 +150,9 @@ internal sealed class RequestTest
             await CallAsync(_draw.OneOf("method", Unmodeled));
         }
 
-        if (_more.Chance("malformed request", 10))
+        if (_draw.Chance("malformed request", 10))
         {
-            await SendMalformedAsync(_more.OneOf("malformed method", [.. Unmodeled, .. KV.Descriptor.Methods.Take(1)]));
+            await SendMalformedAsync(_draw.OneOf("malformed method", [.. Unmodeled, .. KV.Descriptor.Methods.Take(1)]));
         }
     }
 
@@ -223,9 +219,9 @@ internal sealed class RequestTest
     /// <summary>Begins a backup, or finishes one that was begun. It has the keys of all namespaces.</summary>
     private Task BackUpAsync()
     {
-        if (_backups.Count > 0 && (_backups.Count == BackupsMax || !_more.Chance("another backup", 60)))
+        if (_backups.Count > 0 && (_backups.Count == BackupsMax || !_draw.Chance("another backup", 60)))
         {
-            return FinishAsync(_more.OneOf("backup", _backups));
+            return FinishAsync(_draw.OneOf("backup", _backups));
         }
 
         _backups.AddRange(_server is NamespaceInvoker ? [] : [new ModeledBackup(_world, _server, _store)]);
@@ -252,7 +248,7 @@ internal sealed class RequestTest
             return;
         }
 
-        if (_servers is ClusterHost { Members: [var member] } && _more.Chance("reads fail", 30))
+        if (_servers is ClusterHost { Members: [var member] } && _draw.Chance("reads fail", 30))
         {
             await FailReadsAsync(member);
         }

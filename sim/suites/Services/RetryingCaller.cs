@@ -30,7 +30,7 @@ internal sealed class RetryingCaller(SimWorld world, VigilCluster cluster, Machi
                 var answer = await call(_members[_member], new CallOptions(cancellationToken: timeout.Token));
 
                 // What may be sent again after an error may also be sent again after an answer that was lost.
-                if (!world.Scheduler.Choices.Chance(ChoiceKind.Addition, "answer lost", 20))
+                if (!world.Scheduler.Choices.Chance(ChoiceKind.Workload, "answer lost", 20))
                 {
                     return answer;
                 }

@@ -70,7 +70,7 @@ internal sealed class StorageTest
         {
             _image.Faults = new DiskFaults
             {
-                FailReadPercent = Added("reads fail", 50) ? 8 : 0,
+                FailReadPercent = Chance("reads fail", 50) ? 8 : 0,
                 FailSyncPercent = 6,
                 FailWritePercent = 2,
                 SlowSyncPercent = 5,
@@ -172,7 +172,7 @@ internal sealed class StorageTest
             if (await LogOpener.IdentityAsync(disk) is { } identity)
             {
                 Check(identity == StorageModel.Identity || _damage.IsDamaged, "it has another identity");
-                if (Added("creates again", 5))
+                if (Chance("creates again", 5))
                 {
                     await ConcurrentOpens.CreateAsync(disk, options);
                 }
@@ -243,7 +243,8 @@ internal sealed class StorageTest
 
     private int Below(string site, int bound) => _world.Choose(site, bound);
 
-    private bool Added(string site, int percent) => _world.Scheduler.Choices.Chance(ChoiceKind.Addition, site, percent);
+    private bool Chance(string site, int percent) =>
+        _world.Scheduler.Choices.Chance(ChoiceKind.Workload, site, percent);
 
     private static void Check(bool holds, string what) => Check(holds ? null : what);
 

@@ -1,7 +1,6 @@
 using Vigil.Core;
 using Vigil.Model;
 using Vigil.Server.Mapping;
-using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters.Clients;
@@ -30,9 +29,6 @@ internal sealed class StoreTest
     private readonly SchemaRandom _schema;
     private readonly int _switchPercent;
     private readonly bool _isLogged;
-
-    /// <summary>Draws what stored schedules may lack.</summary>
-    private readonly WorkloadRandom _more;
     private readonly Action[] _acts;
     private readonly List<Change> _changes = [];
     private readonly List<StoreStream> _streams = [];
@@ -50,15 +46,14 @@ internal sealed class StoreTest
     private StoreTest(SimWorld world)
     {
         (_world, _draw) = (world, new WorkloadRandom(world.Scheduler.Choices));
-        var options = WorkloadGenerator.DrawWorld(_draw, new WorkloadScope()) with
+        var options = WorkloadGenerator.DrawWorld(_draw, new WorkloadProfile()) with
         {
             Tuning = _draw.Chance("small buffers", 25) ? Tuning.SmallBuffers : Tuning.None,
         };
         _store = new WatchableStore(
             options.ToStoreOptions() with { AnswerBytesMax = _draw.OneOf("answer bytes", AnswerSizes) });
-        _more = new WorkloadRandom(world.Scheduler.Choices, ChoiceKind.Addition);
-        _schema = new SchemaRandom(_draw, () => Now.Revision) { Variations = _more };
-        _isLogged = _more.Chance("through the log", 50);
+        _schema = new SchemaRandom(_draw, () => Now.Revision) { Variations = _draw };
+        _isLogged = _draw.Chance("through the log", 50);
         _switchPercent = _draw.OneOf("switches", SwitchPercents);
         (int Weight, Action Act)[] all =
         [
@@ -182,7 +177,7 @@ internal sealed class StoreTest
     {
         var keys = Now.Live(Model.KeyRange.All).Where(kv => kv.Lease == lease).Select(static kv => kv.Key).ToList();
         var found = _store.FindLease(lease)?.Keys.Select(static key => Blob.Wrap(key.Span.ToArray())) ?? [];
-        List<Model.KeyRange> ranges = [.. Enumerable.Range(0, _more.Below("ranges", 4)).Select(_ => DrawRange())];
+        List<Model.KeyRange> ranges = [.. Enumerable.Range(0, _draw.Below("ranges", 4)).Select(_ => DrawRange())];
         var isWithin = _store.IsLeaseWithin(lease, [.. ranges.Select(static range =>
             WireBytes.ToRange(ModelMapping.ToApi(range.Key), ModelMapping.ToApi(range.RangeEnd)))]);
         if (!found.SequenceEqual(keys) || isWithin != keys.TrueForAll(key => ranges.Exists(one => one.Contains(key))))
@@ -196,7 +191,7 @@ internal sealed class StoreTest
         Model.KeyRange DrawRange()
         {
             Blob[] bounds = [.. keys, Blob.Wrap([0])];
-            return new(_more.OneOf("from", bounds), _more.OneOf("to", [Blob.Empty, .. bounds]));
+            return new(_draw.OneOf("from", bounds), _draw.OneOf("to", [Blob.Empty, .. bounds]));
         }
     }
 
@@ -314,7 +309,7 @@ internal sealed class StoreTest
             _draw.OneOf("call", _acts)();
         }
 
-        if (others > 0 && _more.Chance("drops everything", 10))
+        if (others > 0 && _draw.Chance("drops everything", 10))
         {
             DropEverything();
         }

@@ -1,6 +1,5 @@
 using Vigil.Core;
 using Vigil.Model;
-using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Testing;
@@ -29,9 +28,6 @@ internal sealed class StoreTimers : IDisposable
 
     private readonly SimWorld _world;
     private readonly WorkloadRandom _draw;
-
-    /// <summary>Draws what stored schedules may lack.</summary>
-    private readonly WorkloadRandom _more;
     private readonly WatchableStore _store;
     private readonly Func<State> _model;
     private readonly Action<Request, bool> _change;
@@ -58,7 +54,6 @@ internal sealed class StoreTimers : IDisposable
         SimWorld world, WorkloadRandom draw, WatchableStore store, Func<State> model, Action<Request, bool> change)
     {
         (_world, _draw, _store, _model, _change) = (world, draw, store, model, change);
-        _more = new WorkloadRandom(world.Scheduler.Choices, ChoiceKind.Addition);
         _lessor = new Lessor(store, world.Clock, world.Test);
         _expiry = new LeaseExpiry(_lessor, world.Clock);
         _retention = draw.Chance("keeps a period", 50)
@@ -84,7 +79,7 @@ internal sealed class StoreTimers : IDisposable
     {
         _revisions[Now] = _model().Revision;
         var left = TimeSpan.FromMilliseconds(_draw.OneOf("wait", WaitsMs));
-        var isBusy = left <= LongestBusyWait && _more.Chance("stays busy", 50);
+        var isBusy = left <= LongestBusyWait && _draw.Chance("stays busy", 50);
         while (isBusy && left > BusyInterval)
         {
             await PassAsync(BusyInterval);

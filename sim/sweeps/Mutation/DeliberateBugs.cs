@@ -70,7 +70,7 @@ internal static class DeliberateBugs
     }
 
     /// <summary>The scope in which a sweep finds a bug; the default one for any other name.</summary>
-    public static WorkloadScope ScopeFor(string name) => OfSweep(name)?.SweepScope ?? new WorkloadScope();
+    public static WorkloadProfile ScopeFor(string name) => OfSweep(name)?.SweepScope ?? new WorkloadProfile();
 
     /// <summary>The names of the patches that change a file whose path starts with a prefix.</summary>
     public static IEnumerable<string> Patching(string prefix) => ReadFiles()

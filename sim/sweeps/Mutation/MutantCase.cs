@@ -31,7 +31,7 @@ internal sealed record MutantCase(string Name, Suite Suite)
     public bool IsOfSweep => Suite is WorkloadSuite;
 
     /// <summary>The limits of the workloads of its sweep.</summary>
-    public WorkloadScope SweepScope => (Suite as WorkloadSuite)?.Limits.GetValueOrDefault(Scope) ?? new WorkloadScope();
+    public WorkloadProfile SweepScope => (Suite as WorkloadSuite)?.Limits.GetValueOrDefault(Scope) ?? new();
 
     /// <summary>The number of executions after which a search gives up by default.</summary>
     public int MaxExecutions => Suite is TestSuite ? 3000 : 1000;

@@ -23,7 +23,7 @@ public sealed class WorkSummaryTests
     [Fact]
     public void Each_member_of_a_cluster_is_a_server()
     {
-        var options = new SweepOptions { Executions = 2, Scope = WorkloadScope.OfCluster([3]) };
+        var options = new SweepOptions { Executions = 2, Scope = WorkloadProfile.OfCluster([3]) };
         Assert.Equal(6, Sweep.Run(options, TimeProvider.System).Work.Servers);
     }
 }

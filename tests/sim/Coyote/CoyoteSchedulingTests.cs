@@ -122,7 +122,7 @@ public sealed class CoyoteSchedulingTests
     [Trait("Category", "Slow")]
     public void Coyote_reports_an_operation_for_each_process_of_a_sweep(Strategy strategy)
     {
-        var options = new SweepOptions { Strategy = strategy, Executions = 2, Workload = ReconnectWorkload.Create() };
+        var options = new SweepOptions { Strategy = strategy, Executions = 2, Workload = FixedWorkloads.Reconnects };
         var result = Sweep.Run(options, TimeProvider.System);
         Assert.Null(result.Failure);
         Assert.NotNull(result.Coyote);

@@ -26,7 +26,7 @@ public sealed class DeterminismTests
     {
         var trace = new StepTrace();
         var report = Execution.Run(
-            ReconnectWorkload.Create(), new ChoiceStream(new RandomWalk(1)), default, log: null, trace);
+            FixedWorkloads.Reconnects, new ChoiceStream(new RandomWalk(1)), default, log: null, trace);
         Assert.Equal(report.Steps, trace.Count);
     }
 
@@ -93,7 +93,7 @@ public sealed class DeterminismTests
         var leak = Assert.Throws<NotDeterministicException>(() => DeterminismCheck.Run(
             (choices, trace) =>
             {
-                var workload = ReconnectWorkload.Create();
+                var workload = FixedWorkloads.Reconnects;
                 buffer--;
                 return Execution.Run(
                     workload with { World = workload.World with { BufferEventsMax = 1 + (7 * buffer) } },

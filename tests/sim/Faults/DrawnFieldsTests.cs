@@ -22,10 +22,10 @@ public sealed class DrawnFieldsTests
     public void Every_field_of_every_step_and_option_is_drawn_with_two_values()
     {
         var values = new Dictionary<string, HashSet<string>>();
-        WorkloadScope[] scopes = [new(), WorkloadScope.Clusters, WorkloadScope.Clusters.Slowly()];
+        WorkloadProfile[] scopes = [new(), WorkloadProfiles.Clusters, WorkloadProfiles.Clusters.Slowly()];
         for (var seed = 1UL; seed <= 600; seed++)
         {
-            Visit(WorkloadGenerator.Draw(new ChoiceStream(new RandomWalk(seed)), scopes[seed % 3]));
+            Visit(scopes[seed % 3].Draw(new ChoiceStream(new RandomWalk(seed))));
         }
 
         var types = typeof(ScriptStep).Assembly.GetTypes().Where(static type => type.IsSubclassOf(typeof(ScriptStep)))

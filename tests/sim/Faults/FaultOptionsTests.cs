@@ -22,11 +22,11 @@ public sealed class FaultOptionsTests
     [MemberData(nameof(Kinds))]
     public void Only_the_kinds_that_are_allowed_are_drawn(FaultKind kind)
     {
-        var scope = new WorkloadScope { Faults = new FaultOptions { Kinds = [kind], MaxDrift = 0 } };
+        var scope = new WorkloadProfile { Faults = new FaultOptions { Kinds = [kind], MaxDrift = 0 } };
         var drawn = 0;
         for (var seed = 0UL; seed < 50; seed++)
         {
-            var workload = WorkloadGenerator.Draw(new ChoiceStream(new RandomWalk(seed)), scope);
+            var workload = scope.Draw(new ChoiceStream(new RandomWalk(seed)));
             Assert.All(workload.Faults, fault => Assert.Contains(fault.Kind, OfPoints.Append(kind)));
             Assert.Equal((0, 0), (workload.World.ServerDrift, workload.World.ClientDrift));
             drawn += workload.Faults.Count(fault => fault.Kind == kind);
@@ -41,11 +41,11 @@ public sealed class FaultOptionsTests
     [Trait("Category", "Long")]
     public void An_execution_with_any_kind_of_fault_replays_from_its_schedule(FaultKind kind)
     {
-        var scope = WorkloadScope.OfCluster(3) with { Faults = FaultOptions.Cluster with { Kinds = [kind] } };
+        var scope = WorkloadProfile.OfCluster(3) with { Faults = FaultOptions.Cluster with { Kinds = [kind] } };
         for (var seed = 0UL; seed < 2; seed++)
         {
             var choices = new ChoiceStream(new RandomWalk(seed));
-            var report = Execution.Run(WorkloadGenerator.Draw(choices, scope), choices, mutants: default);
+            var report = Execution.Run(scope.Draw(choices), choices, mutants: default);
             var replayed = Execution.Run(
                 report.Workload, new ChoiceStream(new ReplayChooser(report.ScheduleChoices, isStrict: true)), default);
             Assert.Equal(report.Steps, replayed.Steps);
@@ -58,9 +58,8 @@ public sealed class FaultOptionsTests
         var sets = new HashSet<string>();
         for (var seed = 0UL; seed < 200; seed++)
         {
-            var workload = WorkloadGenerator.Draw(
-                new ChoiceStream(new RandomWalk(seed)),
-                new WorkloadScope { Faults = new FaultOptions { StepsMax = 12 } });
+            var workload = new WorkloadProfile { Faults = new FaultOptions { StepsMax = 12 } }
+                .Draw(new ChoiceStream(new RandomWalk(seed)));
             sets.Add(string.Join(' ', workload.Faults.Select(fault => fault.Kind).Distinct().Order()));
         }
 
@@ -72,8 +71,8 @@ public sealed class FaultOptionsTests
     {
         for (var seed = 0UL; seed < 50; seed++)
         {
-            var workload = WorkloadGenerator.Draw(
-                new ChoiceStream(new RandomWalk(seed)), new WorkloadScope { Faults = FaultOptions.None });
+            var workload = new WorkloadProfile { Faults = FaultOptions.None }
+                .Draw(new ChoiceStream(new RandomWalk(seed)));
             Assert.Empty(workload.Faults);
         }
     }

@@ -128,7 +128,7 @@ public sealed class FeedbackTests
     }
 
     private static SweepOptions Options(Strategy strategy) =>
-        new() { Executions = Executions, Seed = 5, Strategy = strategy, CheckEvery = 0, Scope = new WorkloadScope() };
+        new() { Executions = Executions, Seed = 5, Strategy = strategy, CheckEvery = 0, Scope = new WorkloadProfile() };
 
     /// <summary>PCT that uses the feedback of an execution as soon as it is reported.</summary>
     private sealed class Hasty : ISearch

@@ -46,7 +46,7 @@ internal sealed record CallResult(ResultKind Kind, string Text, Exception? Excep
     /// <summary>The returned object; null for none.</summary>
     public object? Value { get; private init; }
 
-    /// <summary>The structure of the value when it was returned; null if only its text is compared.</summary>
+    /// <summary>The structure of the value when it was returned; null if the call returned no value.</summary>
     public ValueSnapshot? Snapshot { get; private init; }
 
     /// <summary>Whether other work could run while the returned sequence was enumerated.</summary>
@@ -73,16 +73,13 @@ internal sealed record CallResult(ResultKind Kind, string Text, Exception? Excep
     /// <summary>The result of a call that returned.</summary>
     /// <param name="value">The value.</param>
     /// <param name="items">The items of the value if it is a sequence; otherwise null.</param>
-    /// <param name="takeSnapshot">
-    /// Reads the structure of the value, given whether to call getters; null to compare only its text.
-    /// </param>
-    public static CallResult Of(
-        object? value, IReadOnlyList<object?>? items, Func<bool, ValueSnapshot>? takeSnapshot) =>
+    /// <param name="takeSnapshot">Reads the structure of the value, given whether to call getters.</param>
+    public static CallResult Of(object? value, IReadOnlyList<object?>? items, Func<bool, ValueSnapshot> takeSnapshot) =>
         new(ResultKind.Value, value is null || items is null ? Values.Of(value) : Format(value, items))
         {
             Value = value,
             ItemCount = items?.Count,
-            Snapshot = takeSnapshot?.Invoke(false),
+            Snapshot = takeSnapshot(false),
             _takeSnapshot = takeSnapshot,
         };
 

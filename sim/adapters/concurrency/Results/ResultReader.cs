@@ -30,11 +30,11 @@ internal sealed class ResultReader(IScenarioHost host, object instance, bool has
             null or IConvertible => null,
             IEnumerable sequence when host.PreemptsEnumerations => ReadWithPreemptions(sequence),
             IEnumerable sequence => host.Atomically(sequence.Cast<object?>().Take(ValueSnapshot.MaxItems).ToList),
-            _ when host.ComparesStructure && StartReading(value) is { } reading => await reading,
+            _ when StartReading(value) is { } reading => await reading,
             _ => null,
         };
         var isInterrupted = items is not null && host.Steps != firstStep;
-        var result = host.Atomically(() => CallResult.Of(value, items, host.ComparesStructure ? Snapshot : null));
+        var result = host.Atomically(() => CallResult.Of(value, items, Snapshot));
         return result with { IsInterrupted = isInterrupted };
 
         ValueSnapshot Snapshot(bool callsGetters) => ValueSnapshot.Of(value, items, instance, hasTypes, callsGetters);

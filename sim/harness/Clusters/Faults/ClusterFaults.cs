@@ -128,7 +128,7 @@ internal sealed class ClusterFaults(
         DiskFault(victim, new DiskFaults { CapacityBytes = victim.Disk.UsedBytes + 64 }, "is full");
 
     private TimedFault FailingDisk(MemberHost victim) =>
-        process.Scheduler.Choices.Chance(ChoiceKind.Addition, "fails to read", 40)
+        process.Scheduler.Choices.Chance(ChoiceKind.Fault, "fails to read", 40)
             ? DiskFault(victim, new DiskFaults { FailReadPercent = 50 }, "fails to read")
             : DiskFault(victim, new DiskFaults { FailSyncPercent = 100 }, "fails to sync");
 

@@ -10,13 +10,13 @@ internal enum FaultScope
     Cluster,
 
     /// <summary>
-    /// Clusters whose test allows compound membership changes. <see cref="WorkloadAdditions"/> generates these faults.
+    /// Clusters whose test allows compound membership changes. <see cref="FeatureDraws"/> generates these faults.
     /// </summary>
     Reconfiguration,
 
     /// <summary>
     /// Clusters whose test allows recovery procedures, such as a restart with other flags or data.
-    /// <see cref="WorkloadAdditions"/> generates these faults.
+    /// <see cref="FeatureDraws"/> generates these faults.
     /// </summary>
     Recovery,
 

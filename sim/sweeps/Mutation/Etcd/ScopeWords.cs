@@ -6,8 +6,19 @@ namespace Vigil.Sim.Harness.Mutation.Etcd;
 /// <summary>Describes a search scope by its differences from the default.</summary>
 internal static class ScopeWords
 {
+    private static readonly (Feature Feature, string Words)[] MoreOf =
+    [
+        (Feature.KnowsOneMember, "clients that know one member"),
+        (Feature.LeaseLives, "more leases"),
+        (Feature.Hashes, "more hashes"),
+        (Feature.MemberChanges, "more membership changes"),
+        (Feature.ReusedWatches, "more raw streams"),
+        (Feature.AutoCompaction, "more automatic compaction"),
+        (Feature.Checkpoints, "more checkpoints of leases"),
+    ];
+
     /// <summary>Returns a short description.</summary>
-    public static string Of(WorkloadScope scope)
+    public static string Of(WorkloadProfile scope)
     {
         var words = new List<string>
         {
@@ -25,23 +36,15 @@ internal static class ScopeWords
         }
         else if (!scope.Faults.Kinds.SequenceEqual(usual.Kinds))
         {
-            words.Add("faults: " + string.Join(", ", scope.Faults.Kinds));
+            words.Add("faults: " + string.Join(", ", scope.Faults.Kinds.Distinct()));
         }
 
-        words.AddRange(scope.StepsMax > new WorkloadScope().StepsMax ? ["longer scripts"] : []);
-        words.AddRange(scope.StepsMax < new WorkloadScope().StepsMax ? ["shorter scripts"] : []);
-        words.AddRange(scope.MaxClients < new WorkloadScope().MaxClients ? ["fewer clients"] : []);
-        words.AddRange(scope.SnapshotSizes.SequenceEqual(new WorkloadScope().SnapshotSizes) ? [] : ["small snapshots"]);
+        var steps = scope.Scripts.Max(static script => script.MaxSteps) - WorkloadProfiles.Server.Scripts[0].MaxSteps;
+        words.AddRange(steps > 0 ? ["longer scripts"] : steps < 0 ? ["shorter scripts"] : []);
+        words.AddRange(scope.Clients.Max < WorkloadProfiles.Server.Clients.Max ? ["fewer clients"] : []);
+        words.AddRange(scope.HasSmallSnapshots ? ["small snapshots"] : []);
         words.AddRange(
-            scope.KnowsOnePercent > new WorkloadScope().KnowsOnePercent ? ["clients that know one member"] : []);
-        var leases = scope.LivesPercent - new WorkloadScope().LivesPercent;
-        words.AddRange(leases > 0 ? ["more leases"] : []);
-        var (added, by) = (scope.Added, new AdditionShares());
-        words.AddRange(added.Hashes > by.Hashes ? ["more hashes"] : []);
-        words.AddRange(added.Members > by.Members ? ["more membership changes"] : []);
-        words.AddRange(added.Watches > by.Watches ? ["more raw streams"] : []);
-        words.AddRange(added.AutoCompaction > by.AutoCompaction ? ["more automatic compaction"] : []);
-        words.AddRange(added.Checkpoints > by.Checkpoints ? ["more checkpoints of leases"] : []);
+            from more in MoreOf where scope.PercentOf(more.Feature) > more.Feature.Percent select more.Words);
         return string.Join("; ", words);
     }
 }

@@ -70,7 +70,7 @@ internal sealed class GuidedSearch(IReadOnlyList<Input> corpus) : ISearch
         if (isAimed && parent.At is var (work, step))
         {
             // The execution is its parent's up to the point, so it reaches the branch again.
-            var sites = PointFaults.SitesOf(Below(PointFaults.Count));
+            var sites = FaultDraws.SitesOf(Below(FaultDraws.Points));
             return parent.Input with
             {
                 Edits =
@@ -79,7 +79,7 @@ internal sealed class GuidedSearch(IReadOnlyList<Input> corpus) : ISearch
                     new Edit(sites, 0, 0, 1 + Below(SeedsMax)),
                     new Edit($"{sites}on", 0, 1, Edit.Highest),
                     new Edit($"{sites}work", 0, 1, work - Lane.Kinds),
-                    new Edit($"{sites}nth", 0, 1, Math.Min(step - PointFaults.StepsMax, Edit.Highest)),
+                    new Edit($"{sites}nth", 0, 1, Math.Min(step - FaultDraws.PointStepsMax, Edit.Highest)),
                     new Edit($"{sites}scale", 0, 1, Edit.Lowest),
                 ],
             };
