@@ -44,6 +44,29 @@ public sealed class UncheckedHistoryTests
     }
 
     [Fact]
+    public void A_put_that_keeps_its_value_does_not_make_the_order_of_unobserved_puts_matter()
+    {
+        var key = Blob.Utf8("k");
+        PutRequest[] puts = [.. Enumerable.Range(0, 10).Select(number => new PutRequest(key, Blob.Utf8($"{number}")))];
+        var keep = new PutRequest(key, default) { IgnoreValue = true };
+        var recorder = new HistoryRecorder(TimeProvider.System);
+        Array.ForEach(puts, put => recorder.Invoke(0, put));
+
+        // The put that was called first is applied last, and only the put that keeps its value shows that.
+        var state = puts.Reverse().Aggregate(State.Initial, static (before, put) => before.Step(put).Next);
+        foreach (var request in new Request[] { keep, new RangeRequest(KeyRange.Of(key)) })
+        {
+            var (operation, result) = (recorder.Invoke(1, request), state.Step(request));
+            recorder.Return(operation, Outcome.Ok(result.Response));
+            state = result.Next;
+        }
+
+        var oracle = new HistoryOracle(new OracleOptions { MaxSearchSteps = 1_000 });
+        var verdict = oracle.Judge(recorder.Finish(state.Revision, converged: true));
+        Assert.Equal((true, false, puts.Length), (verdict.Holds, verdict.IsUndecided, verdict.AppliedUnknownWrites));
+    }
+
+    [Fact]
     public void An_undecided_verdict_is_reported()
     {
         var verdict = new HistoryOracle().Judge(new ScriptedHistory().Finish()) with { IsUndecided = true };

@@ -312,7 +312,8 @@ internal sealed class Fillers
             {
                 var request = _operations[i].Request;
                 var isObservable = request is PutRequest put
-                    && (values.IsCompared(put.Value) || _seenPairs.Contains((put.Key, put.Value)));
+                    && (values.IsCompared(put.Value) || _seenPairs.Contains((put.Key, put.Value))
+                        || (values.IsAnyKept && _evidence.WasObserved(put.Key, put.Value)));
                 _index.Add(i, request, isObservable, ends.Of(_operations[i]));
             }
         }

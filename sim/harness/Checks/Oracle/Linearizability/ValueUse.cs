@@ -5,7 +5,7 @@ namespace Vigil.Sim.Harness.Checks.Oracle;
 
 /// <summary>
 /// The values that can affect responses without being observed at their own revision: those that transactions compare
-/// with, or all values if a put keeps the current one.
+/// with or that reads sort by, and those that a put keeps.
 /// </summary>
 internal sealed class ValueUse
 {
@@ -20,6 +20,9 @@ internal sealed class ValueUse
         }
     }
 
+    /// <summary>True when a put keeps the current value, so that a value can appear at a later revision.</summary>
+    public bool IsAnyKept { get; private set; }
+
     /// <summary>True when two unobserved puts may have different effects because one of them has this value.</summary>
     public bool IsCompared(Blob value) => _isAny || _literals.Contains(value);
 
@@ -28,8 +31,10 @@ internal sealed class ValueUse
         switch (request)
         {
             case RangeRequest { SortTarget: SortTarget.Value }:
-            case PutRequest { IgnoreValue: true }:
                 _isAny = true;
+                break;
+            case PutRequest { IgnoreValue: true }:
+                IsAnyKept = true;
                 break;
             case TxnRequest txn:
                 foreach (var compare in txn.Compares)

@@ -13,6 +13,7 @@ internal sealed class WriteEvidence
     private readonly Dictionary<Blob, KeyTrace> _keys;
     private readonly Dictionary<long, List<KeyValue>> _pairs = [];
     private readonly Dictionary<long, HashSet<Blob>> _created = [];
+    private readonly HashSet<(Blob Key, Blob Value)> _values = [];
     private readonly int[] _holesUpTo;
 
     /// <summary>Collects the evidence from all responses and events.</summary>
@@ -68,6 +69,9 @@ internal sealed class WriteEvidence
 
     /// <summary>The keys whose create_revision is a hole; null when there are none.</summary>
     public IReadOnlyCollection<Blob>? CreatedAt(long revision) => _created.GetValueOrDefault(revision);
+
+    /// <summary>True when a traced key was observed with a value at any revision.</summary>
+    public bool WasObserved(Blob key, Blob value) => _values.Contains((key, value));
 
     /// <summary>Collects the evidence from a response, which may be part of a transaction.</summary>
     /// <param name="request">The request.</param>
@@ -186,6 +190,11 @@ internal sealed class WriteEvidence
     private void AddPair(KeyValue kv)
     {
         AddCreation(kv);
+        if (_keys.ContainsKey(kv.Key))
+        {
+            _values.Add((kv.Key, kv.Value));
+        }
+
         if (!kv.IsTombstone && kv.CreateRevision < kv.ModRevision && _keys.TryGetValue(kv.Key, out var trace))
         {
             trace.AddUpdate(kv);
