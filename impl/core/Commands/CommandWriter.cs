@@ -6,6 +6,9 @@ namespace Vigil.Core;
 /// <summary>Serializes commands; see <see cref="CommandFormat"/>.</summary>
 internal readonly struct CommandWriter(ArrayBufferWriter<byte> buffer)
 {
+    /// <summary>Room for the fields that follow the last value of a command.</summary>
+    private const int TrailingBytes = 64;
+
     public void Write(StoreCommand command)
     {
         switch (command)
@@ -112,7 +115,10 @@ internal readonly struct CommandWriter(ArrayBufferWriter<byte> buffer)
     private void Text(Bytes text)
     {
         Number(text.Length);
-        buffer.Write(text.Span);
+
+        // The buffer grows once for a large value, and the fields that follow it don't double the buffer.
+        text.Span.CopyTo(buffer.GetSpan(text.Length + TrailingBytes));
+        buffer.Advance(text.Length);
     }
 
     private void Number(long number)

@@ -41,16 +41,16 @@ internal sealed class LiveHeap(TimeProvider time) : IHeap
     /// The runtime keeps freed regions committed for a while, and they count against the heap limit. It doesn't release
     /// them when an allocation of another kind fails. Only an aggressive collection releases them at once.
     /// </remarks>
-    public void KeepRoom()
+    public void KeepRoom(long bytes = 0)
     {
-        if (!IsCramped(GC.GetGCMemoryInfo()))
+        if (!IsCramped(GC.GetGCMemoryInfo(), bytes, decommittingIndex: -1))
         {
             return;
         }
 
         lock (_lock)
         {
-            if (GC.GetGCMemoryInfo() is var last && IsCramped(last) && last.Index != _decommittingIndex)
+            if (IsCramped(GC.GetGCMemoryInfo(), bytes, _decommittingIndex))
             {
                 GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
                 _decommittingIndex = GC.GetGCMemoryInfo().Index;
@@ -58,11 +58,18 @@ internal sealed class LiveHeap(TimeProvider time) : IHeap
         }
     }
 
-    /// <summary>Whether a collection has left little uncommitted memory, and much that is committed but free.</summary>
-    private static bool IsCramped(GCMemoryInfo last)
+    /// <summary>Whether allocations would leave little uncommitted memory, and a collection can release much.</summary>
+    private bool IsCramped(GCMemoryInfo last, long bytes, long decommittingIndex)
     {
-        var (limit, committed) = (last.TotalAvailableMemoryBytes, last.TotalCommittedBytes);
-        var used = last.HeapSizeBytes - last.FragmentedBytes;
-        return limit - committed < Math.Min(limit / 4, AmpleBytes) && committed - used > limit / 8;
+        var (limit, survived) = (last.TotalAvailableMemoryBytes, last.HeapSizeBytes - last.FragmentedBytes);
+        if (limit - last.TotalCommittedBytes - bytes > 8 * AmpleBytes)
+        {
+            // The next collection comes first, and measuring a large heap takes microseconds.
+            return false;
+        }
+
+        var allocated = Math.Max(0, UsedBytes - survived);
+        var committed = allocated + (last.Index == decommittingIndex ? survived : last.TotalCommittedBytes);
+        return limit - committed - bytes < Math.Min(limit / 4, AmpleBytes) && committed - survived > limit / 8;
     }
 }

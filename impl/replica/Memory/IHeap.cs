@@ -10,5 +10,6 @@ internal interface IHeap
     void Collect();
 
     /// <summary>Makes free memory usable for any allocation. It is cheap unless the heap is nearly full.</summary>
-    void KeepRoom();
+    /// <param name="bytes">The memory that the caller is about to allocate.</param>
+    void KeepRoom(long bytes = 0);
 }

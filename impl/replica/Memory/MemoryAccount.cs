@@ -6,6 +6,9 @@ namespace Vigil.Server.Memory;
 /// <summary>The shares of a member's memory. <see cref="MemoryPlan"/> describes each share.</summary>
 internal sealed class MemoryAccount
 {
+    /// <summary>The copies that a write makes: in an encoder, its WAL entry, the WAL's buffer and a segment.</summary>
+    private const int ProposalCopies = 4;
+
     /// <summary>Creates the shares.</summary>
     /// <param name="plan">The sizes of the shares.</param>
     /// <param name="time">The clock; only monotonic time matters.</param>
@@ -76,9 +79,23 @@ internal sealed class MemoryAccount
     /// <returns>Releases the memory; null for a small write.</returns>
     /// <exception cref="RpcException">The wait took too long.</exception>
     public async ValueTask<IDisposable?> ReserveProposalAsync(
-        long bytes, TimeSpan maxWait, CancellationToken cancellationToken) => bytes > Plan.SmallRequestBytes
-            ? await Proposals.ReserveAsync(bytes, holder: null, maxWait, cancellationToken)
-            : null;
+        long bytes, TimeSpan maxWait, CancellationToken cancellationToken)
+    {
+        if (bytes <= Plan.SmallRequestBytes)
+        {
+            return null;
+        }
+
+        var reservation = await Proposals.ReserveAsync(bytes, holder: null, maxWait, cancellationToken);
+
+        // Smaller writes are covered when they are admitted. This one may have waited since then.
+        if (bytes > Plan.UnmeasuredBytes)
+        {
+            Heap?.KeepRoom(ProposalCopies * bytes);
+        }
+
+        return reservation;
+    }
 
     /// <summary>Reserves memory to parse and execute a large request, after its body was received.</summary>
     /// <returns>Releases the memory.</returns>

@@ -108,6 +108,14 @@ internal sealed record MemoryPlan(long HeapBytes)
     /// <summary>The size up to which a request needs no reservation. Such requests are limited by number.</summary>
     public long SmallRequestBytes => HeapBytes / 131_072;
 
+    /// <summary>Creates the plan of a server in a real process.</summary>
+    /// <remarks>
+    /// ASP.NET Core and the partly filled regions of the server garbage collector take a fixed amount of memory. Below
+    /// 256 MiB, the rest of the plan has too little slack for them.
+    /// </remarks>
+    public static MemoryPlan OfServer(long heapBytes) =>
+        new(heapBytes - (Math.Clamp((256 << 20) - heapBytes, 0, heapBytes) / 4));
+
     /// <summary>The heap of a process with a memory budget: the rest is for code, stacks and the GC's tables.</summary>
     public static long HeapOf(long budgetBytes) => Math.Max(budgetBytes - (128 << 20), budgetBytes / 3 * 2);
 

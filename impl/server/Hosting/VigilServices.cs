@@ -76,7 +76,7 @@ public static class VigilServices
         services.AddSingleton<MalformedCalls>();
         services.AddSingleton<OutOfMemoryCalls>();
         services.AddSingleton<MemoryReporter>();
-        services.AddSingleton(static _ => new MemoryPlan(MemoryTrouble.Available));
+        services.AddSingleton(static _ => MemoryPlan.OfServer(MemoryTrouble.Available));
         services.AddOptions<KestrelServerOptions>().PostConfigure<MemoryAccount>(SetWindows);
         services.AddSingleton(CreateMemoryAccount);
         services.AddSingleton<EarlyLogin>();

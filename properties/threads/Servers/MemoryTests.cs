@@ -78,7 +78,7 @@ public sealed class MemoryTests
             // There is no garbage.
         }
 
-        public void KeepRoom()
+        public void KeepRoom(long bytes)
         {
             // There is no free memory.
         }

@@ -126,7 +126,7 @@ public sealed class MemoryShareTests
 
         public void Collect() => GarbageBytes = 0;
 
-        public void KeepRoom() => throw new NotSupportedException("A share doesn't call this method.");
+        public void KeepRoom(long bytes) => throw new NotSupportedException("A share doesn't call this method.");
     }
 
     private sealed record Client(TimeSpan StalledFor) : ICallTransport

@@ -18,7 +18,7 @@ internal sealed class ModeledHeap(long heapBytes, bool isFull) : IHeap
     }
 
     /// <inheritdoc/>
-    public void KeepRoom()
+    public void KeepRoom(long bytes)
     {
         // All free memory of the model is usable.
     }
