@@ -4,12 +4,12 @@ namespace Vigil.Model;
 internal static class RequestCheck
 {
     /// <summary>The first reason to refuse <paramref name="request"/>; null when there is none.</summary>
-    public static ModelError? Refuse(Request request) => request switch
+    public static ModelError? Refuse(Request request, int maxOperations) => request switch
     {
         CompactRequest or LeaseRevokeRequest or LeaseKeepAliveRequest => null,
         LeaseGrantRequest grant => grant.Seconds > LeaseGrantRequest.SecondsMax ? ModelError.LeaseTtlTooLarge : null,
-        TxnRequest txn => RefuseTxn(txn, TxnRequest.MaxOperations) ?? TxnIntervals.Refuse(txn),
-        KvRequest kv => RefuseOperation(kv, TxnRequest.MaxOperations),
+        TxnRequest txn => RefuseTxn(txn, maxOperations) ?? TxnIntervals.Refuse(txn),
+        KvRequest kv => RefuseOperation(kv, maxOperations),
         _ => throw new InvalidOperationException($"There is no request of kind {request.GetType().Name}."),
     };
 

@@ -77,10 +77,10 @@ public sealed class State
     /// <summary>
     /// Applies one request atomically. Nothing changes when the response is a <see cref="RefusedResponse"/>.
     /// </summary>
-    public StepResult Step(Request request)
+    public StepResult Step(Request request, int maxTxnOps = TxnRequest.MaxOperations)
     {
         ArgumentNullException.ThrowIfNull(request);
-        if (RequestCheck.Refuse(request) is { } malformed)
+        if (RequestCheck.Refuse(request, maxTxnOps) is { } malformed)
         {
             return Refused(malformed);
         }

@@ -5,7 +5,7 @@ using Vigil.Sim.Harness.Checks;
 namespace Vigil.Properties.Sequential;
 
 /// <summary>Runs <see cref="Step.Expire"/>. The store may revoke leases with the same deadline in any order.</summary>
-internal sealed class ExpiryScenario(Target target, ModelHistory model, RequestChecker requests)
+internal sealed class ExpiryScenario(Target target, ModelStore model, RequestChecker requests)
 {
     private const int TimeToLive = 20;
 

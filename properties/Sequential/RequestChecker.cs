@@ -7,7 +7,7 @@ using Vigil.Sim.Harness.Suites.Requests;
 namespace Vigil.Properties.Sequential;
 
 /// <summary>Sends requests to a target and to the model, and throws if their responses differ.</summary>
-internal sealed class RequestChecker(Target target, ModelHistory model)
+internal sealed class RequestChecker(Target target, ModelStore model)
 {
     /// <summary>The number of characters that a report shows on each side of a difference.</summary>
     private const int Context = 120;
@@ -25,7 +25,8 @@ internal sealed class RequestChecker(Target target, ModelHistory model)
         _current = outer;
 
         // An interrupted request that changed nothing may be ordered before any interruption.
-        if (call.Response is null && call.EarlierStates.Exists(state => state.Step(request) is { Changes: [] } earlier
+        if (call.Response is null && call.EarlierStates.Exists(state =>
+            state.Step(request, model.MaxTxnOps) is { Changes: [] } earlier
             && ModeledStore.IsEqual(request, earlier.Response, actual)))
         {
             return;

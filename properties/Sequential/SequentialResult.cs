@@ -27,7 +27,7 @@ internal sealed class SequentialResult
     public static SequentialResult Of(SequentialCase test)
     {
         var result = new SequentialResult();
-        var model = new ModelHistory(test.Limits.TxnOpsMax);
+        var model = new Model.ModelStore { MaxTxnOps = test.Limits.TxnOpsMax };
         if (test.Target == TargetKind.Core)
         {
             RunAsync(new CoreTarget(test, model, result.UsedOptions)).GetAwaiter().GetResult();
@@ -54,7 +54,8 @@ internal sealed class SequentialResult
             catch (Exception failure)
             {
                 var place = result.Stats.Count < test.Size ? $"step {result.Stats.Count + 1}" : "after the last step";
-                result.Failure = $"{test.Target}, {place}: {(failure is BrokenException ? failure.Message : failure)}";
+                var isViolation = failure is BrokenException or Model.WatchViolationException;
+                result.Failure = $"{test.Target}, {place}: {(isViolation ? failure.Message : failure)}";
             }
         }
     }

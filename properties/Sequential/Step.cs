@@ -56,8 +56,21 @@ internal abstract record Step
     internal sealed record Snapshot : Step;
 
     /// <summary>Starts watches. Each range begins <c>Shift</c> keys after the previous range.</summary>
-    internal sealed record Watch([property: Size] int Count, KeySpan Keys, WatchSettings Settings) : Step
+    /// <remarks>The step sets the range and the start of <c>Options</c>. Each API uses the options it has.</remarks>
+    internal sealed record Watch([property: Size] int Count, KeySpan Keys, Model.WatchRequest Options) : Step
     {
+        /// <summary>Whether it reads without copying: borrowed responses, or the embedded store's events.</summary>
+        public bool Borrows { get; init; }
+
+        /// <summary>Whether a watch of the core chooses its ID.</summary>
+        public bool ChoosesId { get; init; }
+
+        /// <summary>Whether a watch of the client requires a leader.</summary>
+        public bool RequireLeader { get; init; }
+
+        /// <summary>Whether a watch of the client saves its position.</summary>
+        public bool SavesCursor { get; init; }
+
         public int Shift { get; init; }
 
         public RelativeRevision? From { get; init; }

@@ -19,6 +19,8 @@ internal sealed class StepGenerator(WorkloadRandom random, TargetKind target, Ma
 
     private static readonly Step.Read ReadAll = new(Reader: 0, Responses: 10_000);
 
+    private static readonly WatchRequest Plain = new(Range: default);
+
     private readonly KeySpan _allKeys = new(0, max.Keys);
 
     public Step[] Generate(StepWeights weights)
@@ -106,7 +108,7 @@ internal sealed class StepGenerator(WorkloadRandom random, TargetKind target, Ma
             watch with { Keys = new KeySpan(0, 1) },
             watch with { Keys = new KeySpan(0, 2 + (max.Keys / 8)) },
             watch,
-            watch with { From = null, Settings = new WatchSettings { SnapshotFirst = true } },
+            new Step.Watch(Count: 1, _allKeys, Plain with { SnapshotFirst = true }),
             MaybeInterrupted(Send()),
             ReadAll,
         ];
@@ -138,7 +140,8 @@ internal sealed class StepGenerator(WorkloadRandom random, TargetKind target, Ma
     private Step.Watch Watch()
     {
         var snapshotFirst = random.Chance("snapshot", 15);
-        var settings = random.Chance("plain", 25) ? new WatchSettings() : new WatchSettings
+        var isPlain = random.Chance("plain", 25);
+        var options = isPlain ? Plain : Plain with
         {
             PrevKv = random.Chance("previous", 50),
             NoPut = random.Chance("no put", 15),
@@ -149,12 +152,13 @@ internal sealed class StepGenerator(WorkloadRandom random, TargetKind target, Ma
             FromLastRevision = !snapshotFirst && random.Chance("from last", 20),
             Resync = random.Chance("resync", 40),
             CreatedNotify = random.Chance("created", 40),
-            RequireLeader = random.Chance("leader", 15),
-            SavesCursor = random.Chance("cursor", 40),
-            ChoosesId = random.Chance("id", 30),
         };
-        return new Step.Watch(random.Size(max.Watches), Keys(), settings with { Borrows = random.Chance("borrow", 50) })
+        return new Step.Watch(random.Size(max.Watches), Keys(), options)
         {
+            RequireLeader = !isPlain && random.Chance("leader", 15),
+            SavesCursor = !isPlain && random.Chance("cursor", 40),
+            ChoosesId = !isPlain && random.Chance("id", 30),
+            Borrows = random.Chance("borrow", 50),
             Shift = random.OneOf("shift", [0, 0, 1, 7]),
             From = random.Chance("has start", 60) ? random.Revision() : null,
         };

@@ -10,7 +10,7 @@ using Vigil.Sim.Harness.Workloads;
 namespace Vigil.Properties.Sequential;
 
 /// <summary>Runs the steps of a case on a target. Then it reads all keys and watches, and looks for leaks.</summary>
-internal sealed class StepRunner(Target target, ModelHistory model, SequentialResult result)
+internal sealed class StepRunner(Target target, ModelStore model, SequentialResult result)
 {
     /// <summary>Longer than any case, in seconds.</summary>
     private const long LongTimeToLive = 1_000_000;
@@ -168,7 +168,7 @@ internal sealed class StepRunner(Target target, ModelHistory model, SequentialRe
         for (var i = 0; i < step.Count; i++)
         {
             var keys = step.Keys with { First = step.Keys.First + (i * step.Shift) };
-            await target.WatchAsync(new ExpectedWatch(model, keys.ToRange(), start, step.Settings));
+            await target.WatchAsync(step.Options with { Range = keys.ToRange(), StartRevision = start }, step);
         }
     }
 

@@ -1,4 +1,5 @@
 using Vigil.Core;
+using Vigil.Sim.Harness.Clusters.Clients;
 using M = Vigil.Model;
 
 namespace Vigil.Properties.Store;
@@ -77,8 +78,8 @@ internal static class CoreModelBridge
             IgnoreValue = put.IgnoreValue,
             IgnoreLease = put.IgnoreLease,
         },
-        M.DeleteRangeRequest delete => new DeleteRangeOp(ToRange(delete.Range)) { PrevKv = delete.PrevKv },
-        M.RangeRequest range => new RangeOp(ToRange(range.Range))
+        M.DeleteRangeRequest delete => new DeleteRangeOp(delete.Range.ToCore()) { PrevKv = delete.PrevKv },
+        M.RangeRequest range => new RangeOp(range.Range.ToCore())
         {
             Revision = range.Revision,
             Limit = range.Limit,
@@ -97,13 +98,11 @@ internal static class CoreModelBridge
     };
 
     private static Compare ToCompare(M.Compare compare) =>
-        new(ToRange(compare.Range), (CompareTarget)compare.Target, (CompareResult)compare.Result)
+        new(compare.Range.ToCore(), (CompareTarget)compare.Target, (CompareResult)compare.Result)
         {
             Number = compare.Number,
             Value = ToBytes(compare.Value),
         };
-
-    public static KeyRange ToRange(M.KeyRange range) => new(ToBytes(range.Key), ToBytes(range.RangeEnd));
 
     private static Bytes ToBytes(M.Blob blob) => Bytes.Copy(blob.Span);
 }

@@ -1,5 +1,6 @@
 using Vigil.Core;
 using Vigil.Sim.Harness.Checks.History;
+using Vigil.Sim.Harness.Clusters.Clients;
 using Xunit;
 using M = Vigil.Model;
 
@@ -168,7 +169,7 @@ internal sealed class RecordedStore
         client,
         new M.RangeRequest(M.KeyRange.All) { Revision = revision },
         () => source().Range(new RangeOp(KeyRange.All) { Revision = revision }),
-        done => new M.RangeResponse(done.Revision, [.. done.Kvs.Select(RecordedWatch.ToModel)], done.Count, done.More));
+        done => new M.RangeResponse(done.Revision, [.. done.Kvs.Select(WatchMapping.ToModel)], done.Count, done.More));
 
     /// <summary>Records a revision as the read of a missing key, which the oracle orders with the writes.</summary>
     private void ReadRevision(int client, Func<long> read)

@@ -1,5 +1,6 @@
 using Vigil.Core;
 using Vigil.Sim.Harness.Checks.History;
+using Vigil.Sim.Harness.Clusters.Clients;
 using static Vigil.Properties.Coyote.RecordedStore;
 using M = Vigil.Model;
 
@@ -23,7 +24,7 @@ internal sealed class RecordedWatch
         (_store, _recorder, _next) = (store, recorder, start);
         _range = key is null ? KeyRange.All : KeyRange.Exact(key);
         var range = key is null ? M.KeyRange.All : M.KeyRange.Of(ToBlob(key));
-        _record = recorder.StartWatch(client, new WatchRequest(range) { StartRevision = start, PrevKv = true });
+        _record = recorder.StartWatch(client, new M.WatchRequest(range) { StartRevision = start, PrevKv = true });
         Open();
     }
 
@@ -62,10 +63,6 @@ internal sealed class RecordedWatch
         }
     }
 
-    /// <summary>The model's form of a pair.</summary>
-    public static M.KeyValue ToModel(KeyValue kv) =>
-        new(ToBlob(kv.Key), ToBlob(kv.Value), kv.CreateRevision, kv.ModRevision, kv.Version, kv.Lease);
-
     private WatchStream Resume()
     {
         if (_stream is not null)
@@ -99,10 +96,7 @@ internal sealed class RecordedWatch
                 var events = response.Events.ToArray();
                 _next = events[^1].Revision.Main + 1;
                 _isOver = events[^1].Kv.Value == LastValue;
-                _recorder.Events(_record, response.Revision, [.. events.Select(change => new WatchEvent(
-                    change.Type == EventType.Put ? M.ChangeType.Put : M.ChangeType.Delete,
-                    ToModel(change.Kv),
-                    change.PrevKv is { } previous ? ToModel(previous) : null))]);
+                _recorder.Events(_record, response.Revision, [.. events.Select(WatchMapping.ToModel)]);
                 break;
             case WatchResponseKind.Canceled:
                 _isOver = true;

@@ -78,9 +78,9 @@ internal sealed class Component<TInput, TOutput, TView> : IComponent
                 : next != expected.Next ? "leads to a different state."
                 : null;
         }
-        catch (StateViolationException failure)
+        catch (Exception thrown) when (StateViolation.Of(thrown) is { } violation)
         {
-            return $"violates {failure.Violation}";
+            return $"violates {violation}";
         }
     }
 
@@ -94,7 +94,7 @@ internal sealed class Component<TInput, TOutput, TView> : IComponent
             actor.Outputs = null;
             return (addsState ? NumberOf(actor, path) : _numbers.Find(_hasher.Hash(actor.State)), [.. outputs]);
         }
-        catch (Exception thrown) when (thrown is not (StateViolationException or OutOfMemoryException))
+        catch (Exception thrown) when (StateViolation.Of(thrown) is null && thrown is not OutOfMemoryException)
         {
             throw new StateViolationException(Law.InvariantHeld, ExceptionText.Of(thrown));
         }

@@ -81,9 +81,9 @@ internal sealed class StateSearch<TState, TAction>(StateSpace<TState, TAction> s
         {
             fairCount = space.Expand(state, _actions);
         }
-        catch (StateViolationException failure)
+        catch (Exception thrown) when (StateViolation.Of(thrown) is { } violation)
         {
-            _failure = new Failure(failure.Violation, _graph.PathTo(_expanded));
+            _failure = new Failure(violation, _graph.PathTo(_expanded));
             return false;
         }
 
@@ -108,9 +108,9 @@ internal sealed class StateSearch<TState, TAction>(StateSpace<TState, TAction> s
                 _graph.AddFairTransition(next);
             }
         }
-        catch (StateViolationException failure)
+        catch (Exception thrown) when (StateViolation.Of(thrown) is { } violation)
         {
-            _failure = new Failure(failure.Violation, _graph.PathTo(_expanded), (index, _actions.Count));
+            _failure = new Failure(violation, _graph.PathTo(_expanded), (index, _actions.Count));
         }
     }
 

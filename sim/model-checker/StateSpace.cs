@@ -108,9 +108,9 @@ internal abstract class StateSpace<TState, TAction> : StateSpace
 
             return StateViolation.Endless;
         }
-        catch (StateViolationException failure)
+        catch (Exception thrown) when (StateViolation.Of(thrown) is { } violation)
         {
-            return failure.Violation;
+            return violation;
         }
     }
 }

@@ -20,6 +20,14 @@ internal sealed record StateViolation(string Property, string Guarantee, string 
     /// <summary>Creates a violation of a property of the store.</summary>
     public static StateViolation Of(Law property, string message) => new(property.Name, property.Guarantee, message);
 
+    /// <summary>Returns the violation that a check has thrown; null for any other exception.</summary>
+    public static StateViolation? Of(Exception thrown) => thrown switch
+    {
+        StateViolationException state => state.Violation,
+        Model.WatchViolationException watch => Of(Law.Of(watch.Rule), watch.Message),
+        _ => null,
+    };
+
     /// <summary>Reports a violation unless a condition holds.</summary>
     /// <exception cref="StateViolationException">The condition is false.</exception>
     public static void Require([DoesNotReturnIf(false)] bool condition, Law property, string message)

@@ -10,7 +10,7 @@ using Vigil.Sim.Testing;
 namespace Vigil.Properties.Sequential.Targets;
 
 /// <summary>Calls a <see cref="VigilClient"/>, which reaches the gRPC services over a simulated network.</summary>
-internal sealed class ClientTarget(SimWorld world, SequentialCase test, ModelHistory model, List<object> usedOptions)
+internal sealed class ClientTarget(SimWorld world, SequentialCase test, ModelStore model, List<object> usedOptions)
     : Target
 {
     private readonly ServerHost _server = new(
@@ -71,11 +71,11 @@ internal sealed class ClientTarget(SimWorld world, SequentialCase test, ModelHis
     public override Task<Response> ReadCopyAsync(Request request) =>
         _calls.StreamAsync((RangeRequest)request, CancellationToken.None);
 
-    public override Task WatchAsync(ExpectedWatch watch)
+    public override Task WatchAsync(WatchRequest request, Step.Watch step)
     {
-        var reader = new ClientReader(world, _client, test.Client, watch, usedOptions);
+        var reader = new ClientReader(world, _client, test.Client, model, usedOptions);
         Readers.Add(reader);
-        return reader.StartAsync();
+        return reader.StartAsync(request, step.RequireLeader, step.SavesCursor);
     }
 
     /// <remarks>The wait is shorter than the default backoff, so the next writes precede the reconnects.</remarks>

@@ -3,7 +3,6 @@ using Vigil.Core;
 using Vigil.Model;
 using Vigil.Properties.Store;
 using Vigil.Server.Mapping;
-using Vigil.Sim.Harness.Checks.History;
 using Vigil.Sim.Harness.Clusters.Clients;
 using Vigil.Sim.Harness.Clusters.Embedded;
 
@@ -38,19 +37,6 @@ internal static class CoreCalls
 
     public static RefusedResponse ToModel(StoreError error) =>
         new(ModelMapping.OutcomeOf(error.ToException()).Error ?? throw new StoreException(error));
-
-    public static WatchEvent ToModel(Event change) => new(
-        change.Type == EventType.Put ? ChangeType.Put : ChangeType.Delete,
-        ToModel(change.Kv),
-        change.PrevKv is { } previous ? ToModel(previous) : null);
-
-    public static Model.KeyValue ToModel(Core.KeyValue pair) => new(
-        Blob.Wrap(pair.Key.Span.ToArray()),
-        Blob.Wrap(pair.Value.Span.ToArray()),
-        pair.CreateRevision,
-        pair.ModRevision,
-        pair.Version,
-        pair.Lease);
 
     private static Response ToModel<T>(Result<T> result)
         where T : class => !result.IsOk ? ToModel(result.Error) : result.Value switch

@@ -5,9 +5,12 @@ using Vigil.Sim.Harness.Checks;
 namespace Vigil.Properties.Sequential.Targets;
 
 /// <summary>Calls a <see cref="WatchableStore"/> and two of its streams. Every task completes synchronously.</summary>
-internal sealed class CoreTarget(SequentialCase test, ModelHistory model, List<object> usedOptions) : Target
+internal sealed class CoreTarget(SequentialCase test, ModelStore model, List<object> usedOptions) : Target
 {
     private WatchableStore _store = new(test.ToStoreOptions());
+
+    /// <summary>Above the IDs that a stream assigns.</summary>
+    private long _chosenId = 1_000_000;
 
     public override WatchableStore Store => _store;
 
@@ -23,15 +26,15 @@ internal sealed class CoreTarget(SequentialCase test, ModelHistory model, List<o
 
     public override Task<Response> SendAsync(Request request) => Task.FromResult(CoreCalls.Send(_store, request));
 
-    public override Task WatchAsync(ExpectedWatch watch)
+    public override Task WatchAsync(WatchRequest request, Step.Watch step)
     {
-        Streams[watch.Settings.Borrows ? 1 : 0].Create(watch);
+        Streams[step.Borrows ? 1 : 0].Create(request with { WatchId = step.ChoosesId ? ++_chosenId : 0 });
         return Task.CompletedTask;
     }
 
     public override Task CancelAsync(Step.Cancel step)
     {
-        Streams.ForEach(stream => stream.Cancel(step));
+        Streams.ForEach(reader => step.Select(reader.Stream.Watches).ForEach(one => reader.Stream.Cancel(one.Id)));
         return Task.CompletedTask;
     }
 
@@ -47,7 +50,7 @@ internal sealed class CoreTarget(SequentialCase test, ModelHistory model, List<o
     /// <summary>The store has no clock, so this method does the work of the server's progress timer.</summary>
     public override Task WaitAsync(int seconds)
     {
-        _store.Streams.ToList().ForEach(stream => stream.NotifyProgress());
+        Streams.ForEach(reader => reader.Stream.NotifyProgress());
         return Task.CompletedTask;
     }
 }

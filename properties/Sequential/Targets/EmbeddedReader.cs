@@ -1,40 +1,51 @@
-using Vigil.Core;
 using Vigil.Embedded;
-using Vigil.Properties.Store;
+using Vigil.Model;
+using Vigil.Sim.Harness.Clusters.Clients;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Properties.Sequential.Targets;
 
 /// <summary>Reads a watch of a <see cref="VigilStore"/>. Its enumeration begins only with the first read.</summary>
-internal sealed class EmbeddedReader : IWatchReader
+internal sealed class EmbeddedReader(
+    SimWorld world, EmbeddedTarget target, ModelStore model, bool borrows, List<object> usedOptions) : IWatchReader
 {
-    private readonly SimWorld _world;
-    private readonly EmbeddedTarget _target;
-    private readonly List<object> _usedOptions;
-    private ExpectedWatch _expected;
-    private Enumeration<object> _responses;
-    private bool _needsSnapshot;
-
-    public EmbeddedReader(SimWorld world, EmbeddedTarget target, ExpectedWatch expected, List<object> usedOptions)
-    {
-        (_world, _target, _expected, _usedOptions) = (world, target, expected, usedOptions);
-        _needsSnapshot = expected.Settings.SnapshotFirst;
-        _responses = Open();
-    }
+    private LibraryWatchChecker _checker = null!;
+    private Enumeration<object> _responses = null!;
 
     public bool HasEnded { get; private set; }
+
+    public void Start(WatchRequest request)
+    {
+        var options = request.ToEmbedded();
+        usedOptions.Add(options);
+        _checker = new(request with { FromLastRevision = false, CreatedNotify = false }, model, startsNow: true);
+        var readsSingleEvents = borrows && options == StoreWatchOptions.For(options.Range);
+        _responses = new(
+            world, readsSingleEvents ? target.Api.WatchAsync(options.Range) : target.Api.WatchAsync(options));
+    }
 
     public async Task<bool> ReadAsync()
     {
         try
         {
-            var response = await _responses.ReadAsync(isDue: false);
-            Check(response);
-            return response is not null;
+            switch (await _responses.ReadAsync(isDue: false))
+            {
+                case StoreWatchResponse response:
+                    _checker.Check(response.ToModel());
+                    return response.Revision + 1 == _checker.Watch.Next
+                        ? true
+                        : throw _checker.Watch.Violation(WatchRule.Reliable, $"would resume after {response.Revision}");
+                case Core.Event change:
+                    _checker.Check(change.ToModel());
+                    return true;
+                default:
+                    _checker.Idle(mayReconnect: false);
+                    return false;
+            }
         }
-        catch (WatchCompactedException compacted) when (!_expected.Settings.Resync)
+        catch (WatchCompactedException compacted)
         {
-            _expected.OnCompacted(compacted.CompactRevision);
+            _checker.Check(new WatchResponse.Compacted(compacted.CompactRevision));
             await CloseAsync();
             return false;
         }
@@ -43,55 +54,12 @@ internal sealed class EmbeddedReader : IWatchReader
     public async Task ResumeAsync()
     {
         await _responses.DisposeAsync();
-        _expected = _needsSnapshot ? _expected : _expected.From(_expected.Next);
-        _responses = Open();
+        Start(_checker.IsFirstReadOwed ? _checker.Watch.Request : _checker.ResumeFrom(_checker.Watch.Next));
     }
 
     public async Task CloseAsync()
     {
         HasEnded = true;
         await _responses.DisposeAsync();
-    }
-
-    private Enumeration<object> Open()
-    {
-        var (range, settings) = (CoreModelBridge.ToRange(_expected.Range), _expected.Settings);
-        var options = StoreWatchOptions.For(range) with
-        {
-            StartRevision = _expected.StartRevision,
-            SnapshotFirst = settings.SnapshotFirst,
-            Resync = settings.Resync,
-            PrevKv = settings.PrevKv,
-            NoPut = settings.NoPut,
-            NoDelete = settings.NoDelete,
-        };
-        _usedOptions.Add(options);
-        var readsSingleEvents = settings.Borrows && options == StoreWatchOptions.For(range);
-        return new(_world, readsSingleEvents ? _target.Api.WatchAsync(range) : _target.Api.WatchAsync(options));
-    }
-
-    private void Check(object? response)
-    {
-        if (response is StoreWatchResponse { Snapshot: { } snapshot })
-        {
-            _expected.OnSnapshot(snapshot.Revision, snapshot.Kvs.Select(CoreCalls.ToModel), isFirst: _needsSnapshot);
-            _needsSnapshot = false;
-            return;
-        }
-
-        _expected.Require(!_needsSnapshot, "did not start with a snapshot");
-        switch (response)
-        {
-            case StoreWatchResponse batch:
-                _expected.OnEvents(batch.Events.Select(CoreCalls.ToModel), batch.Revision, _expected.Settings.PrevKv);
-                _expected.Require(batch.Revision + 1 == _expected.Next, "reported a wrong revision to resume after");
-                break;
-            case Event change:
-                _expected.OnEvent(CoreCalls.ToModel(change), hasPrevious: false);
-                break;
-            default:
-                _expected.OnIdle(staysConnected: true);
-                break;
-        }
     }
 }

@@ -12,7 +12,7 @@ using Vigil.Storage;
 namespace Vigil.Properties.Sequential.Targets;
 
 /// <summary>Calls a <see cref="VigilStore"/>, in memory or on a simulated disk.</summary>
-internal sealed class EmbeddedTarget(SimWorld world, SequentialCase test, ModelHistory model, List<object> usedOptions)
+internal sealed class EmbeddedTarget(SimWorld world, SequentialCase test, ModelStore model, List<object> usedOptions)
     : Target
 {
     /// <summary>Advances only in a wait, so that no automatic compaction runs beside a request.</summary>
@@ -21,6 +21,9 @@ internal sealed class EmbeddedTarget(SimWorld world, SequentialCase test, ModelH
     /// <summary>The last revision at each earlier time of the clock.</summary>
     private readonly List<(DateTimeOffset Time, long Revision)> _revisions = [];
 
+
+    /// <summary>The compacted revisions during a wait. The model may get the writes of that wait only later.</summary>
+    private readonly List<long> _compactions = [];
     private readonly DiskImage _disk = new("embedded");
     private StoreEngine _engine = null!;
 
@@ -79,9 +82,11 @@ internal sealed class EmbeddedTarget(SimWorld world, SequentialCase test, ModelH
         }
     }
 
-    public override Task WatchAsync(ExpectedWatch watch)
+    public override Task WatchAsync(WatchRequest request, Step.Watch step)
     {
-        Readers.Add(new EmbeddedReader(world, this, watch, usedOptions));
+        var reader = new EmbeddedReader(world, this, model, step.Borrows, usedOptions);
+        Readers.Add(reader);
+        reader.Start(request);
         return Task.CompletedTask;
     }
 
@@ -106,7 +111,7 @@ internal sealed class EmbeddedTarget(SimWorld world, SequentialCase test, ModelH
             _revisions.Add((_clock.GetUtcNow(), Api.CurrentRevision));
             _clock.Advance(TimeSpan.FromSeconds(seconds) / ticks);
             await world.Delay(TimeSpan.FromMilliseconds(100));
-            model.Compactions.Add(Api.CompactRevision);
+            _compactions.Add(Api.CompactRevision);
         }
     }
 
@@ -154,6 +159,8 @@ internal sealed class EmbeddedTarget(SimWorld world, SequentialCase test, ModelH
                 $"The compacted revision changed from {expected} to {actual}, but retention permits {permitted}.");
         }
 
-        model.Apply(new CompactRequest(actual));
+        _compactions.Add(actual);
+        _compactions.ForEach(revision => model.Apply(new CompactRequest(revision)));
+        _compactions.Clear();
     }
 }

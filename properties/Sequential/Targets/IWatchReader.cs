@@ -1,6 +1,6 @@
 namespace Vigil.Properties.Sequential.Targets;
 
-/// <summary>Reads a watch or a stream of watches, and passes each response to an <see cref="ExpectedWatch"/>.</summary>
+/// <summary>Reads a watch or a stream of watches, and passes each response to the model's checker.</summary>
 internal interface IWatchReader
 {
     bool HasEnded { get; }

@@ -29,7 +29,8 @@ internal abstract class Target
     public virtual Task<Response> ReadCopyAsync(Request request) =>
         Task.FromResult(CoreCalls.Send(CoreCalls.Copy(Store), request));
 
-    public abstract Task WatchAsync(ExpectedWatch watch);
+    /// <summary>Starts one of the watches of a step.</summary>
+    public abstract Task WatchAsync(WatchRequest request, Step.Watch step);
 
     /// <inheritdoc cref="Step.Cancel"/>
     public virtual async Task CancelAsync(Step.Cancel step)

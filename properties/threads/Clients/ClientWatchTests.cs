@@ -17,7 +17,7 @@ public sealed class ClientWatchTests
         .Operation(consumers => consumers.Log.FailSharedWatches())
         .Operation(consumers => consumers.Hub.Count)
         .Operation(consumers => consumers.Hub.DisposeAsync())
-        .CheckInvariantAsync(consumers => consumers.AssertCaughtUp(consumers.Log.Revision));
+        .CheckInvariantAsync(consumers => consumers.AssertCaughtUp(PutHistory.Of(consumers.Log.Revision)));
 
     [Simulated(Executions = 150)]
     public Task A_watch_misses_nothing_when_its_stream_breaks() => CheckReconnectsAsync(mergesWatches: false);
@@ -64,7 +64,8 @@ public sealed class ClientWatchTests
         .Operation(consumers => consumers.Put())
         .Operation(consumers => consumers.PutAndCompact()).OnThread(3)
         .Operation(consumers => consumers.Member.Channel.Break())
-        .CheckInvariantAsync(consumers => consumers.AssertCaughtUp(consumers.Member.Store.CurrentRevision));
+        .CheckInvariantAsync(consumers => consumers.AssertCaughtUp(
+            PutHistory.Of(consumers.Member.Store.CurrentRevision, consumers.Member.Store.CompactRevision)));
 
     private static (VigilClient Client, WatchHandle Watch) CreateUnreadWatch()
     {
@@ -84,7 +85,7 @@ public sealed class ClientWatchTests
     {
         public WatchConsumer[] All { get; private set; } = [];
 
-        public void AssertCaughtUp(long revision) => Array.ForEach(All, consumer => consumer.AssertCaughtUp(revision));
+        public void AssertCaughtUp(Model.ModelStore store) => Array.ForEach(All, one => one.AssertCaughtUp(store));
 
         public virtual void Dispose() => Array.ForEach(All, static consumer => consumer.Dispose());
 

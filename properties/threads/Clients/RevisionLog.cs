@@ -6,11 +6,9 @@ using Vigil.Client.Merging;
 
 namespace Vigil.Properties.Threads.Clients;
 
-/// <summary>A minimal server for the layers above <see cref="IWatchSource"/>. Each revision has one event.</summary>
+/// <summary>A minimal server for the layers above <see cref="IWatchSource"/>. Each revision puts a=x.</summary>
 internal sealed class RevisionLog
 {
-    private static readonly ByteString Key = ByteString.CopyFromUtf8("a");
-
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _revision = 2;
     private int _failures;
@@ -34,6 +32,15 @@ internal sealed class RevisionLog
 
     public Task<RangeResponse> ReadAsync(RangeRequest request, CancellationToken cancellationToken) =>
         Task.FromResult(new RangeResponse { Header = new ResponseHeader { Revision = Revision } });
+
+    private static KeyValue PairAt(long revision) => new()
+    {
+        Key = ByteString.CopyFromUtf8("a"),
+        Value = ByteString.CopyFromUtf8("x"),
+        CreateRevision = 2,
+        ModRevision = revision,
+        Version = revision - 1,
+    };
 
     private void WakeAll() =>
         Interlocked.Exchange(ref _changed, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
@@ -72,7 +79,7 @@ internal sealed class RevisionLog
                 if (Next <= response.Header.Revision)
                 {
                     var revision = Interlocked.Increment(ref _next) - 1;
-                    response.Events.Add(new Event { Kv = new KeyValue { Key = Key, ModRevision = revision } });
+                    response.Events.Add(new Event { Kv = PairAt(revision) });
                     yield return response;
                 }
                 else if (Interlocked.Exchange(ref _owesProgress, false))

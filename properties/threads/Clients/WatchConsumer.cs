@@ -1,20 +1,23 @@
 using Vigil.Client;
+using Vigil.Model;
+using Vigil.Sim.Harness.Clusters.Clients;
 
 namespace Vigil.Properties.Threads.Clients;
 
-/// <summary>Reads a watch of all keys in the background, and checks that no revision is lost or repeated.</summary>
+/// <summary>Reads a watch of all keys in the background, and has the model check its responses.</summary>
 internal sealed class WatchConsumer : IDisposable
 {
     private readonly CancellationTokenSource _stop = new();
     private readonly WatchOutage _outage = new(TimeProvider.System);
     private readonly WatchHandle _watch;
     private readonly Lazy<Task> _reading;
-    private long _delivered = 1;
+    private readonly long _start;
+    private readonly List<Api.WatchResponse> _responses = [];
     private volatile bool _awaitsProgress;
 
     public WatchConsumer(Func<ClientWatchOptions, CancellationToken, WatchHandle> watch, ClientWatchOptions options)
     {
-        _watch = watch(options with { Health = _outage }, _stop.Token);
+        (_watch, _start) = (watch(options with { Health = _outage }, _stop.Token), options.StartRevision);
         _reading = new Lazy<Task>(() => Task.Run(ReadAsync));
     }
 
@@ -29,7 +32,7 @@ internal sealed class WatchConsumer : IDisposable
     public void Dispose() => _stop.Cancel();
 
     /// <summary>Checks the consumer while no thread is running.</summary>
-    public void AssertCaughtUp(long revision)
+    public void AssertCaughtUp(ModelStore store)
     {
         if (!_reading.IsValueCreated)
         {
@@ -39,9 +42,10 @@ internal sealed class WatchConsumer : IDisposable
         var reading = _reading.Value;
         Assert.False(reading.IsFaulted, $"{reading.Exception?.InnerException}");
         Assert.True(reading.IsCompleted == _stop.IsCancellationRequested, $"The reader is {reading.Status}.");
+        var watch = store.Check(_start, _responses.Select(WatchMapping.ToModel));
         if (!reading.IsCompleted)
         {
-            Assert.True(_delivered == revision, $"The watch is stuck at revision {_delivered} of {revision}.");
+            watch.Idle(store);
             Assert.False(_awaitsProgress, "A progress request was lost.");
             Assert.False(_outage.IsActive, "The watch still counts as interrupted.");
         }
@@ -51,21 +55,9 @@ internal sealed class WatchConsumer : IDisposable
     {
         await foreach (var response in _watch)
         {
-            if (response.Created || response.Snapshot is not null)
-            {
-                Assert.InRange(response.Header.Revision, _delivered, long.MaxValue);
-                _delivered = response.Snapshot?.Kvs[0].ModRevision ?? response.Header.Revision;
-                continue;
-            }
-
-            foreach (var change in response.Events)
-            {
-                Assert.Equal(++_delivered, change.Kv.ModRevision);
-            }
-
+            _responses.Add(response);
             if (response.IsProgressNotify)
             {
-                Assert.Equal(_delivered, response.Header.Revision);
                 _awaitsProgress = false;
             }
         }

@@ -4,6 +4,7 @@ using Vigil.Core;
 using Vigil.Embedded;
 using Vigil.Embedded.Hosting;
 using Vigil.Properties.Threads.Stores;
+using Vigil.Sim.Harness.Clusters.Clients;
 
 namespace Vigil.Properties.Threads.Servers;
 
@@ -25,9 +26,13 @@ public sealed class EmbeddedWatchTests
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "Fail")]
     private static extern void FailEngine(StoreEngine engine, Exception failure);
 
+    /// <summary>A task that reads a watch, and the check of what it has read.</summary>
+    private sealed record Reader(Task Reading, Func<Model.ModelStore, Model.WatchChecker> Check);
+
     private sealed class Watches : IDisposable
     {
-        private readonly ConcurrentQueue<(Task Reading, StrongBox<long> Delivered)> _readers = new();
+        private readonly ConcurrentQueue<Reader> _readers = new();
+        private readonly List<long> _compactions = [];
         private readonly StoreEngine _engine =
             StoreEngine.CreateInMemory(new() { Limits = SmallStore.Options }, RealEnvironment.Instance);
 
@@ -45,16 +50,24 @@ public sealed class EmbeddedWatchTests
         public async Task PutAndCompactAsync()
         {
             await Store.PutAsync("a", "x");
-            await Store.PutAsync("a", "y");
-            await Store.CompactAsync((await Store.PutAsync("a", "z")).Revision);
+            await Store.PutAsync("a", "x");
+            _compactions.Add((await Store.PutAsync("a", "x")).Revision);
+            await Store.CompactAsync(_compactions[^1]);
         }
 
         public void WatchEvents()
         {
             var before = Store.CurrentRevision;
             var events = Store.WatchAsync(KeyRange.All);
-            var delivered = new StrongBox<long>(Store.CurrentRevision);
-            _readers.Enqueue((ReadAsync(), delivered));
+            var after = Store.CurrentRevision;
+            List<Model.WatchResponse> responses = [];
+
+            // The watch starts between the two revisions. Its first event shows where.
+            _readers.Enqueue(new(ReadAsync(), model => model.Check(
+                responses is [Model.WatchResponse.Events first, ..] ? Math.Clamp(first.Revision, before + 1, after + 1)
+                : responses is [] ? after + 1
+                : before + 1,
+                responses)));
 
             async Task ReadAsync()
             {
@@ -62,39 +75,47 @@ public sealed class EmbeddedWatchTests
                 {
                     await foreach (var change in events)
                     {
-                        Assert.InRange(change.Kv.ModRevision, before + 1, delivered.Value + 1);
-                        before = delivered.Value = change.Kv.ModRevision;
+                        responses.Add(new Model.WatchResponse.Events(change.Kv.ModRevision, [change.ToModel()]));
                     }
 
                     Assert.Fail("The watch ended without an exception.");
                 }
                 catch (WatchCompactedException compacted)
                 {
-                    Assert.InRange(compacted.CompactRevision, before + 2, Store.CompactRevision);
+                    responses.Add(new Model.WatchResponse.Compacted(compacted.CompactRevision));
                 }
             }
         }
 
         public void WatchWithSnapshots()
         {
-            var options = new StoreWatchOptions { Range = KeyRange.All, SnapshotFirst = true, Resync = true };
-            var delivered = new StrongBox<long>();
-            _readers.Enqueue((ReadAsync(), delivered));
+            var request = new Model.WatchRequest(Model.KeyRange.All) { SnapshotFirst = true, Resync = true };
+            List<StoreWatchResponse> responses = [];
+            _readers.Enqueue(new(ReadAsync(), Check));
 
             async Task ReadAsync()
             {
-                await foreach (var response in Store.WatchAsync(options))
+                await foreach (var response in Store.WatchAsync(request.ToEmbedded()))
                 {
-                    if (response.Snapshot is { } snapshot)
-                    {
-                        delivered.Value = snapshot.Kvs is [var latest] ? latest.ModRevision : 1;
-                    }
-
-                    Assert.All(response.Events, change => Assert.Equal(++delivered.Value, change.Kv.ModRevision));
-                    Assert.Equal(delivered.Value, response.Revision);
+                    responses.Add(response);
                 }
 
                 Assert.Fail("The watch ended without an exception.");
+            }
+
+            Model.WatchChecker Check(Model.ModelStore model)
+            {
+                Assert.All(responses, one => Assert.Equal(
+                    one.Events is [.., var last] ? last.Kv.ModRevision : one.Snapshot?.Revision, one.Revision));
+                if (responses is not [var first, ..])
+                {
+                    Assert.True(_isClosed, "The watch never delivered its snapshot.");
+                    return model.Check(start: 0, []);
+                }
+
+                var pairs = Model.StoreHistoryExtensions.PairsAt(model, request.Range, first.Revision);
+                Assert.Equal(pairs, first.Snapshot?.Kvs.Select(WatchMapping.ToModel));
+                return model.Check(first.Revision + 1, responses.Skip(1).Select(WatchMapping.ToModel));
             }
         }
 
@@ -114,8 +135,10 @@ public sealed class EmbeddedWatchTests
 
         public void AssertCaughtUp()
         {
-            foreach (var (reading, delivered) in _readers)
+            var model = PutHistory.Of(_engine.Store.CurrentRevision, _compactions);
+            foreach (var (reading, check) in _readers)
             {
+                var watch = check(model);
                 if (reading.Exception?.InnerException is { } failure)
                 {
                     Assert.True(_isClosed && failure is ObjectDisposedException or IOException, $"{failure}");
@@ -123,7 +146,7 @@ public sealed class EmbeddedWatchTests
                 else if (!reading.IsCompletedSuccessfully)
                 {
                     Assert.False(_isClosed, "A watch is still waiting although the store has closed.");
-                    Assert.Equal(Store.CurrentRevision, delivered.Value);
+                    watch.Idle(model);
                 }
             }
         }

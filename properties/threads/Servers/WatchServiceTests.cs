@@ -4,6 +4,7 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Properties.Threads.Clients;
 using Vigil.Server;
+using Vigil.Sim.Harness.Clusters.Clients;
 
 namespace Vigil.Properties.Threads.Servers;
 
@@ -45,7 +46,7 @@ public sealed class WatchServiceTests
         private readonly ConnectedMember _member = new();
         private readonly AsyncDuplexStreamingCall<WatchRequest, WatchResponse> _call;
         private readonly ConcurrentDictionary<long, long> _starts = [];
-        private readonly Dictionary<long, long> _delivered = [];
+        private readonly List<WatchResponse> _responses = [];
         private readonly Task _reading;
         private volatile bool _isFirstCanceled;
         private volatile bool _awaitsProgress;
@@ -90,8 +91,22 @@ public sealed class WatchServiceTests
         {
             Assert.False(_reading.IsCompleted, $"The stream has ended. {_reading.Exception?.InnerException}");
             Assert.False(_awaitsProgress, "A progress request was lost.");
-            Assert.Equal(_starts.Count - (_isFirstCanceled ? 1 : 0), _delivered.Count);
-            Assert.All(_delivered.Values, revision => Assert.Equal(_member.Store.CurrentRevision, revision));
+            var store = PutHistory.Of(_member.Store.CurrentRevision);
+            foreach (var (id, start) in _starts)
+            {
+                // The progress of the stream belongs to each watch that exists at that time.
+                var own = _responses.Where(one => one.WatchId == id).ToList();
+                var isCanceled = id == FirstId && _isFirstCanceled;
+                Assert.True(own is [{ Created: true }, ..] && own[^1].Canceled == isCanceled, $"Watch {id} is wrong.");
+                var responses = _responses
+                    .Where(one => one.WatchId == id || one.WatchId == Model.WatchResponse.NoWatchId)
+                    .SkipWhile(one => !ReferenceEquals(one, own[0]))
+                    .TakeWhile(one => !(isCanceled && ReferenceEquals(one, own[^1])));
+                var watch = store.Check(start, responses.Select(WatchMapping.ToModel));
+                _ = isCanceled ? watch : watch.Idle(store);
+            }
+
+            Assert.All(_responses, one => Assert.InRange(one.WatchId, Model.WatchResponse.NoWatchId, _starts.Count));
         }
 
         public void Dispose() => _member.Dispose();
@@ -100,22 +115,11 @@ public sealed class WatchServiceTests
         {
             await foreach (var response in _call.ResponseStream.ReadAllAsync())
             {
-                var (id, revision) = (response.WatchId, response.Header.Revision);
-                if (response.Created)
+                _responses.Add(response);
+                if (response.IsProgressNotify)
                 {
-                    _delivered.Add(id, _starts[id] > 0 ? _starts[id] - 1 : revision);
-                }
-                else if (response.Canceled)
-                {
-                    Assert.True(_delivered.Remove(id), "A watch was canceled twice.");
-                }
-                else if (response.IsProgressNotify)
-                {
-                    Assert.All(_delivered.Values, delivered => Assert.InRange(revision, 0, delivered));
                     _awaitsProgress = false;
                 }
-
-                Assert.All(response.Events, change => Assert.Equal(++_delivered[id], change.Kv.ModRevision));
             }
         }
     }

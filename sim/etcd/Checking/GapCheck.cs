@@ -16,7 +16,11 @@ internal static class GapCheck
     {
         var watch = new WatchRecord(id: 0, client: 0, new WatchRequest(range) { StartRevision = 1 }, 0, TimeSpan.Zero);
         var delivered = Array.ConvertAll(events, one => ToWatchEvent(history, one));
-        watch.Add(new WatchEvents(Seq: 1, TimeSpan.Zero, history.Revision, delivered));
+        if (delivered.Length > 0)
+        {
+            watch.Add(new WatchEvents(Seq: 1, TimeSpan.Zero, history.Revision, delivered));
+        }
+
 
         var owed = OwedChanges(history, [.. events.Select(static one => one.Revision)], baselines);
         var order = new CertifiedOrder(owed, writers: []);

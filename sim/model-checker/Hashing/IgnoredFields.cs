@@ -71,6 +71,9 @@ internal static class IgnoredFields
         (typeof(WatchableStore), ["_streamsOpened"]),
         (typeof(WatchStream), ["Number"]),
         (typeof(EventBuffer), ["_ring", "_head"]),
+
+        // A checker reads this field only when it is created.
+        (typeof(Model.WatchRequest), ["StartRevision"]),
     ];
 
     /// <summary>The listed fields that don't exist, for example because the runtime has renamed them.</summary>

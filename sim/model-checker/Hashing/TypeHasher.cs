@@ -15,7 +15,7 @@ internal sealed record TypeHasher(long Tag, bool HasIdentity, Action<HeapHasher,
 
     /// <summary>Immutable types that are hashed by their fields, and the type of lock objects.</summary>
     private static readonly Type[] WithoutIdentity =
-        [typeof(Event), typeof(KeyValue), typeof(WatchOptions), typeof(object)];
+        [typeof(Event), typeof(KeyValue), typeof(WatchOptions), typeof(Model.WatchRequest), typeof(object)];
 
     /// <summary>Types whose fields include caches or stack traces. They are hashed by value.</summary>
     private static readonly (Type Type, Action<HeapHasher, object> AddContent)[] Values =

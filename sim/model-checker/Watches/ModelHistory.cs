@@ -17,8 +17,8 @@ internal sealed class ModelHistory : IInterned
     /// <inheritdoc/>
     public long Number { get; private init; }
 
-    /// <summary>The changes of all writes, in order.</summary>
-    public Change[] Changes { get; private init; } = [];
+    /// <summary>The changes of each revision, from revision 0.</summary>
+    public IReadOnlyList<Change>[] Changes { get; private init; } = [[], []];
 
     /// <summary>The writes, in order, with their commands for the real store.</summary>
     public (WriteKind Kind, Core.WriteCommand Command)[] Writes { get; private init; } = [];
@@ -41,14 +41,14 @@ internal sealed class ModelHistory : IInterned
         return next;
     }
 
-    /// <summary>Reads a range at a revision that is not in the future.</summary>
-    public IReadOnlyList<KeyValue> Read(KeyRange range, long revision) =>
-        ((RangeResponse)State.Step(new RangeRequest(range) { Revision = revision }).Response).Kvs;
+    /// <summary>Reads all keys at a revision that is not in the future.</summary>
+    public IReadOnlyList<KeyValue> ReadAll(long revision) =>
+        ((RangeResponse)State.Step(new RangeRequest(KeyRange.All) { Revision = revision }).Response).Kvs;
 
     /// <summary>Describes the last write for a trace.</summary>
     public string DescribeLastWrite()
     {
-        var changes = Changes.Where(change => change.Revision == Revision).Select(static change =>
+        var changes = Changes[^1].Select(static change =>
             change.Type == ChangeType.Put ? $"put {change.Kv.Key} = {change.Kv.Value}" : $"delete {change.Kv.Key}");
         return $"revision {Revision}: {string.Join(", ", changes)}";
     }
@@ -68,7 +68,7 @@ internal sealed class ModelHistory : IInterned
         {
             Number = (Number * KindCount) + (int)kind + 1,
             State = step.Next,
-            Changes = [.. Changes, .. step.Changes],
+            Changes = [.. Changes, step.Changes],
             Writes = [.. Writes, (kind, new Core.WriteCommand(ToOp(request)))],
         };
     }

@@ -1,5 +1,7 @@
 using Vigil.Core;
+using Vigil.Model;
 using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Clusters.Clients;
 using static Vigil.Sim.Harness.ModelChecking.StateViolation;
 
 namespace Vigil.Sim.Harness.ModelChecking.Watches;
@@ -17,7 +19,7 @@ internal sealed class ModeledStore
     /// <param name="empty">The root of the histories of the search.</param>
     public ModeledStore(StoreOptions options, ModelHistory empty)
     {
-        History = empty;
+        Model = new ModelTimeline { History = empty };
         Real = new WatchableStore(options);
         Real.Lock.OnReleased = OnLockReleased;
     }
@@ -25,38 +27,27 @@ internal sealed class ModeledStore
     /// <summary>The real store.</summary>
     public WatchableStore Real { get; }
 
-    /// <summary>The writes so far.</summary>
-    public ModelHistory History { get; private set; }
-
-    /// <summary>The compacted revision; 0 before the first compaction.</summary>
-    public int Compacted { get; private set; }
+    /// <summary>The writes and the compactions so far.</summary>
+    public ModelTimeline Model { get; }
 
     /// <summary>A write that runs at the next release of the store's lock, as if on another thread.</summary>
     public WriteKind? PreemptingWrite { get; set; }
 
-    /// <summary>Converts a pair of the real store to the model's type.</summary>
-    public static Model.KeyValue ToModel(KeyValue kv) => new(
-        Model.Blob.Wrap(kv.Key.Span.ToArray()),
-        Model.Blob.Wrap(kv.Value.Span.ToArray()),
-        kv.CreateRevision,
-        kv.ModRevision,
-        kv.Version,
-        kv.Lease);
-
     /// <summary>Makes a write that changes a key.</summary>
-    public void Write(WriteKind kind) => History = History.Write(kind, Real);
+    public void Write(WriteKind kind) => Model.History = Model.History.Write(kind, Real);
 
     /// <summary>Compacts at a revision that can be compacted.</summary>
     public void Compact(int revision)
     {
         Require(Real.Compact(revision).IsOk, Law.CompactionError, "The store rejects a valid compaction.");
-        Compacted = revision;
+        Model.Compact(revision);
     }
 
     /// <summary>Replaces the content with a snapshot from a member that is ahead.</summary>
     public void Install(ModelHistory history, int compacted)
     {
-        (History, Compacted) = (history, compacted);
+        Model.History = history;
+        Model.Compact(compacted);
         var leader = new WatchableStore(Real.Options);
         foreach (var (_, command) in history.Writes)
         {
@@ -91,21 +82,20 @@ internal sealed class ModeledStore
     /// <summary>Reads all keys at every revision, and compares the results with the model.</summary>
     public void CheckReads()
     {
-        for (var revision = 0; revision <= History.Revision; revision++)
+        for (var revision = 0; revision <= Model.Revision; revision++)
         {
-            var read = Real.Range(new RangeOp(KeyRange.All) { Revision = revision });
-            var expectedError = revision > 0 && revision < Compacted ? StoreError.Compacted : StoreError.None;
+            var read = Real.Range(new RangeOp(Core.KeyRange.All) { Revision = revision });
+            var expectedError = revision > 0 && revision < Model.Compacted ? StoreError.Compacted : StoreError.None;
             if (read.Error != expectedError)
             {
                 throw new StateViolationException(
                     Law.CompactionError, $"A read at {revision} has the error {read.Error}, not {expectedError}.");
             }
 
-            var pairs = read.IsOk ? read.Value.Kvs.Select(ToModel) : null;
-            if (pairs?.SequenceEqual(History.Read(Model.KeyRange.All, revision)) == false)
+            var pairs = read.IsOk ? read.Value.Kvs.Select(WatchMapping.ToModel).ToList() : null;
+            if (pairs is not null && Difference.Of("Kvs", Model.History.ReadAll(revision), pairs) is { } wrong)
             {
-                throw new StateViolationException(
-                    Law.LinearizableRevisions, $"A read at {revision} returns [{string.Join(", ", pairs)}].");
+                throw new StateViolationException(Law.LinearizableRevisions, $"In a read at {revision}, {wrong}.");
             }
         }
     }

@@ -3,7 +3,7 @@ using Vigil.Sim.Harness.ModelChecking.Watches.Streams;
 using static Vigil.Sim.Harness.ModelChecking.Situations;
 using static Vigil.Sim.Harness.ModelChecking.Watches.Clients.MemberRole;
 using static Vigil.Sim.Harness.ModelChecking.Watches.WatchScope;
-using static Vigil.Sim.Harness.ModelChecking.Watches.WatchShape;
+using static Vigil.Sim.Harness.ModelChecking.Watches.WatchShapes;
 using static Vigil.Sim.Harness.ModelChecking.Watches.WriteKind;
 
 namespace Vigil.Sim.Harness.ModelChecking.Watches;

@@ -37,7 +37,7 @@ internal sealed class CallUser(
             switch (below("call", 6))
             {
                 case 0 or 1:
-                    var range = new RangeRequest { Key = FakeHistory.KeyOf(0) };
+                    var range = new RangeRequest { Key = ModelMapping.ToApi(FakeHistory.KeyOf(0)) };
                     var failure = await CallAsync(range, token => client.GetAsync(range, token));
                     Check(failure, range, isRead: true);
                     break;
@@ -60,7 +60,7 @@ internal sealed class CallUser(
     {
         var put = new PutRequest
         {
-            Key = FakeHistory.KeyOf(0),
+            Key = ModelMapping.ToApi(FakeHistory.KeyOf(0)),
             Value = ByteString.CopyFromUtf8($"{number}.{++_writes}"),
         };
         var failure = await CallAsync(put, token => client.PutAsync(put, token));

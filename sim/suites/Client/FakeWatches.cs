@@ -42,14 +42,14 @@ internal sealed class FakeWatches(
         var next = watch.StartRevision == 0 ? history.Revision + 1 : watch.StartRevision;
         await responses.WriteAsync(
             new WatchResponse { Header = HeaderOf(history.Revision), Created = true }, context.CancellationToken);
-        if (next < history.Compacted)
+        if (next < history.Model.CompactRevision)
         {
             await responses.WriteAsync(
                 new WatchResponse
                 {
                     Header = HeaderOf(history.Revision),
                     Canceled = true,
-                    CompactRevision = history.Compacted,
+                    CompactRevision = history.Model.CompactRevision,
                 },
                 context.CancellationToken);
             return;

@@ -1,3 +1,4 @@
+using Vigil.Model;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Engine.Scheduling;
 
@@ -57,7 +58,7 @@ internal sealed class ServerFaults(
                 servers.Kill(server, isSilent: false);
                 break;
             case 2:
-                servers.History.Compact(1 + below("compact", (int)servers.History.Revision));
+                servers.History.Model.Apply(new CompactRequest(1 + below("compact", (int)servers.History.Revision)));
                 break;
             case 3:
                 servers.Kill(server, isSilent: true);

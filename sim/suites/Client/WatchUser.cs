@@ -1,7 +1,8 @@
-using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Client;
+using Vigil.Model;
 using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Clusters.Clients;
 
 namespace Vigil.Sim.Harness.Suites.Client;
@@ -18,7 +19,7 @@ internal sealed class WatchUser(
     private readonly CancellationTokenSource _given = new();
     private readonly CancellationTokenSource _own = new();
     private readonly MemoryCursorStore _positions = new();
-    private ExpectedWatchEvents? _owed;
+    private LibraryWatchChecker? _checker;
     private WatchHandle? _watch;
     private bool _isResting;
     private bool _isHurried;
@@ -38,17 +39,25 @@ internal sealed class WatchUser(
     public async Task RunAsync()
     {
         await ReaderPauses.YieldAsync(below("late", 20));
-        var options = Draw();
+        var request = Draw();
+        var options = request.ToClient() with
+        {
+            CursorStore = below("keeps", 4) == 3 ? _positions : null,
+            CursorName = "user",
+        };
         MayRead = options.SnapshotFirst || options.FromLastRevision || options.Resync;
-        _owed = new ExpectedWatchEvents(servers, options, maxSplitBytes, fail);
+        var cursor = new CursorCheck(request, fail);
         try
         {
             do
             {
-                _owed.Begin(await _positions.LoadAsync("user", CancellationToken.None));
+                var saved = await _positions.LoadAsync("user", CancellationToken.None);
+                cursor.Begin(saved, servers.History.Revision);
+                var resumed = saved is { } from ? _checker?.ResumeFrom(from) : null;
+                _checker = new LibraryWatchChecker(resumed ?? request, servers.History.Model, startsNow: false);
                 _watch = client.Watch(options, _given.Token);
             }
-            while (await ReadAsync(_watch, _owed) && options.CursorStore is not null);
+            while (await ReadAsync(_watch, _checker, cursor) && options.CursorStore is not null);
         }
         catch (OperationCanceledException canceled)
         {
@@ -56,7 +65,7 @@ internal sealed class WatchUser(
         }
         catch (WatchCompactedException compacted)
         {
-            _owed.CheckCompacted(compacted.CompactRevision);
+            Verify(checker => checker.Check(new WatchResponse.Compacted(compacted.CompactRevision)));
         }
         catch (WatchCanceledException canceled)
         {
@@ -81,7 +90,7 @@ internal sealed class WatchUser(
     /// <summary>Requests progress and expects a notification.</summary>
     public Task AskAsync()
     {
-        _owed?.Ask();
+        _checker?.RequestProgress();
         return _watch?.RequestProgressAsync() ?? Task.CompletedTask;
     }
 
@@ -93,7 +102,7 @@ internal sealed class WatchUser(
     {
         if (!IsOver)
         {
-            _owed?.CheckServed();
+            Verify(static checker => checker.Idle(mayReconnect: true));
         }
     }
 
@@ -104,19 +113,18 @@ internal sealed class WatchUser(
         (below("token", 2) == 0 ? _given : _own).Cancel();
     }
 
-    private ClientWatchOptions Draw()
+    private WatchRequest Draw()
     {
         var first = below("key", FakeHistory.Keys);
         var begins = below("begins", 8);
-        return new ClientWatchOptions
+        var end = below("end", 4) switch
         {
-            Key = FakeHistory.KeyOf(first),
-            RangeEnd = below("end", 4) switch
-            {
-                0 => ByteString.Empty,
-                1 => ByteString.CopyFrom(0),
-                _ => FakeHistory.KeyOf(Math.Min(FakeHistory.Keys, first + 2)),
-            },
+            0 => Blob.Empty,
+            1 => Blob.Wrap([0]),
+            _ => FakeHistory.KeyOf(Math.Min(FakeHistory.Keys, first + 2)),
+        };
+        return new WatchRequest(new(FakeHistory.KeyOf(first), end))
+        {
             StartRevision = below("past", 2) == 0 ? 0 : 1 + below("start", (int)servers.History.Revision),
             PrevKv = below("prev", 2) == 1,
             NoPut = below("noput", 8) == 7,
@@ -126,13 +134,12 @@ internal sealed class WatchUser(
             SnapshotFirst = begins == 7,
             FromLastRevision = begins == 6,
             Resync = below("resync", 3) == 2,
-            CursorStore = below("keeps", 4) == 3 ? _positions : null,
-            CursorName = "user",
+            MayShare = client.IsMerging,
         };
     }
 
     /// <returns>True when the user was interrupted while processing a response.</returns>
-    private async Task<bool> ReadAsync(WatchHandle watch, ExpectedWatchEvents owed)
+    private async Task<bool> ReadAsync(WatchHandle watch, LibraryWatchChecker checker, CursorCheck cursor)
     {
         if (below("ask", 3) == 2)
         {
@@ -144,7 +151,7 @@ internal sealed class WatchUser(
 
         await foreach (var response in watch.WithCancellation(_own.Token))
         {
-            owed.Take(response);
+            Take(response, cursor);
             if (below("leaves", 40) == 39)
             {
                 return true;
@@ -162,11 +169,41 @@ internal sealed class WatchUser(
                 _isResting = false;
             }
 
-            owed.Done();
+            cursor.Done(checker.Watch);
         }
 
         fail("a watch ended as if all events had been delivered");
         return false;
+    }
+
+    private void Take(Api.WatchResponse response, CursorCheck cursor)
+    {
+        if (response.Fragment || servers.Watches.BytesOf(response) > maxSplitBytes)
+        {
+            fail($"a watch whose fragments are limited to a total of {maxSplitBytes} bytes got {response.ToText()}");
+        }
+
+        if (_checker is { IsFirstReadOwed: false } && response.Events is [var first, ..])
+        {
+            cursor.Delivered(first.Kv.ModRevision);
+        }
+
+        Verify(checker => checker.Check(response.ToModel().From(EventSource.Writes)));
+    }
+
+    private void Verify(Action<LibraryWatchChecker> check)
+    {
+        try
+        {
+            if (_checker is not null)
+            {
+                check(_checker);
+            }
+        }
+        catch (WatchViolationException violation)
+        {
+            fail(violation.Message);
+        }
     }
 
     private void Check(bool isMeant, Exception failure)

@@ -85,9 +85,19 @@ internal sealed class LibraryRequests(
             Watches.RemoveAt(0);
         }
 
-        if (!ModeledStream.RangeOf(wanted).IsEmpty)
+        if (wanted.ToModel() is { Keys.IsEmpty: false } drawn)
         {
-            Watches.Add(new LibraryWatch(world, draw, client, wanted, store));
+            var begins = draw.Below("begins", 4);
+            var request = drawn with
+            {
+                StartRevision = Math.Max(0, drawn.StartRevision),
+                ProgressNotify = false,
+                SnapshotFirst = begins == 2,
+                FromLastRevision = begins == 3,
+                Resync = draw.Chance("resync", 50),
+                CreatedNotify = draw.Chance("created", 50),
+            };
+            Watches.Add(new LibraryWatch(world, client, request, store.Model));
         }
     }
 

@@ -14,10 +14,10 @@ internal sealed class ModeledStore(SimWorld world, CallInvoker server)
     private readonly Api.Lease.LeaseClient _lease = new(server);
 
     /// <summary>The model.</summary>
-    public State State { get; private set; } = State.Initial;
+    public ModelStore Model { get; } = new();
 
-    /// <summary>All changes so far.</summary>
-    public List<Change> Changes { get; } = [];
+    /// <summary>The current state of the model.</summary>
+    public State State => Model.State;
 
     /// <summary>The TTL of each lease in seconds, and the virtual time of its grant.</summary>
     public SortedDictionary<long, (long Seconds, TimeSpan At)> Leases { get; } = [];
@@ -182,8 +182,7 @@ internal sealed class ModeledStore(SimWorld world, CallInvoker server)
 
     private void Compare(Request request, Response answer)
     {
-        (State, var expected, var changes) = State.Step(request);
-        Changes.AddRange(changes);
+        var expected = Model.Apply(request);
         Writes += request is RangeRequest ? 0 : 1;
         if (!IsEqual(request, expected, answer))
         {

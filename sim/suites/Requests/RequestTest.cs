@@ -51,7 +51,7 @@ internal sealed class RequestTest
     private readonly CallInvoker _server;
     private readonly ModeledStore _store;
     private readonly SchemaRandom _schema;
-    private readonly List<ModeledStream> _streams = [];
+    private readonly List<GrpcStream> _streams = [];
     private readonly List<ModeledBackup> _backups = [];
 
     private readonly LibraryRequests _library;
@@ -177,13 +177,17 @@ internal sealed class RequestTest
     /// <summary>Does something, and checks what the watches get for it.</summary>
     private async Task SettleAsync(Func<Task> act)
     {
-        var before = _store.Changes.Count;
         await act();
-        _streams.ForEach(stream => stream.Notify(_store.Changes[before..]));
-        _library.Watches.ForEach(watch => watch.Expect(_store.Changes[before..]));
         await _world.Delay(Moment);
-        _streams.ForEach(static stream => stream.Check());
-        _library.Watches.ForEach(static watch => watch.Check());
+        try
+        {
+            _streams.ForEach(static stream => stream.Check());
+            _library.Watches.ForEach(static watch => watch.Check());
+        }
+        catch (Model.WatchViolationException violation)
+        {
+            Fail(Law.Compatible, violation.Message);
+        }
     }
 
     /// <summary>Revokes the leases that could expire soon, since the model has no time.</summary>
@@ -201,7 +205,7 @@ internal sealed class RequestTest
     {
         if (_streams.Count == 0 || _draw.Chance("new stream", 5))
         {
-            _streams.Add(new ModeledStream(_world, _server));
+            _streams.Add(new GrpcStream(_world, _server, _store.Model));
         }
 
         var stream = _draw.OneOf("stream", _streams);
@@ -213,7 +217,7 @@ internal sealed class RequestTest
         }
 
         var request = _draw.Chance("ends requests", 2) ? null : _schema.Draw<WatchRequest>();
-        return stream.SendAsync(request, _store.State, _store.Changes);
+        return stream.SendAsync(request);
     }
 
     /// <summary>Begins a backup, or finishes one that was begun. It has the keys of all namespaces.</summary>

@@ -6,6 +6,7 @@ using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters.Clients;
 using Vigil.Sim.Harness.Clusters.Invariants;
 using Vigil.Sim.Harness.Suites.Requests;
+using Vigil.Sim.Harness.Suites.Targets;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Testing;
 
@@ -30,8 +31,8 @@ internal sealed class StoreTest
     private readonly int _switchPercent;
     private readonly bool _isLogged;
     private readonly Action[] _acts;
-    private readonly List<Change> _changes = [];
-    private readonly List<StoreStream> _streams = [];
+    private readonly ModelStore _model = new();
+    private readonly List<CoreStream> _streams = [];
 
     /// <summary>All states of the model so far. A call that changes nothing may see any since it began.</summary>
     private readonly List<State> _states = [State.Initial];
@@ -58,8 +59,8 @@ internal sealed class StoreTest
         (int Weight, Action Act)[] all =
         [
             (6, Put), (6, Txn), (3, Range), (2, Delete), (2, Compact), (2, () => _store.Scrub(1 + Below("scrub", 8))),
-            (2, Lease), (1, ReadSnapshot), (1, Install), (6, Watch), (2, () => Stream().Cancel(Below)),
-            (1, () => Stream().RequestProgress(Below)), (8, () => Stream().Read(1 + (8 * Below("drains", 2)))),
+            (2, Lease), (1, ReadSnapshot), (1, Install), (6, Watch), (2, Cancel), (1, RequestProgress),
+            (8, () => Read(Stream(), 1 + (8 * Below("drains", 2)))),
         ];
         _acts =
             [Put, .. all.SelectMany(one => Enumerable.Repeat(one.Act, one.Weight * _draw.OneOf("weight", Weights)))];
@@ -77,7 +78,7 @@ internal sealed class StoreTest
         foreach (var _ in _world.Repeat("call", _draw.OneOf("calls", Lengths)))
         {
             _draw.OneOf("call", _acts)();
-            BufferCheck.Check(_store, [.. _streams.Select(static stream => stream.Stream)], Fail);
+            BufferCheck.Check(_store, [.. _store.Streams], Fail);
             if (timers is not null && _draw.Chance("waits", 15))
             {
                 _interrupted = new RangeRequest(Model.KeyRange.All);
@@ -86,7 +87,7 @@ internal sealed class StoreTest
             }
         }
 
-        _streams.ForEach(static stream => stream.Read(int.MaxValue));
+        _streams.ForEach(static stream => Read(stream, int.MaxValue));
         _streams.ForEach(static stream => stream.Dispose());
         LeakCheck.CheckStores([_store], Fail);
         MemoryCheck.Check(_store, hasRested: false, Fail);
@@ -219,17 +220,41 @@ internal sealed class StoreTest
 
     private void Watch()
     {
-        var create = _schema.Draw<Api.WatchCreateRequest>();
-        (create.WatchId, create.StartRevision) = (0, Math.Max(0, create.StartRevision));
-        Stream().Create(create);
+        var request = _schema.Draw<Api.WatchCreateRequest>().ToModel();
+        Stream().Create(request with { WatchId = 0, StartRevision = Math.Max(0, request.StartRevision) });
     }
 
-    private StoreStream Stream()
+    /// <summary>Cancels a watch. The ID after the last one may belong to a watch that is already canceled.</summary>
+    private void Cancel()
+    {
+        var stream = Stream();
+        long[] ids = [.. stream.Watches.Select(static one => one.Id)];
+        stream.Cancel(_draw.OneOf("watch", [.. ids, ids.LastOrDefault(-1) + 1]));
+    }
+
+    private void RequestProgress()
+    {
+        var stream = Stream();
+        _draw.OneOf<Action>("of each", [stream.RequestProgress, stream.NotifyProgress])();
+    }
+
+    private static void Read(CoreStream stream, int steps)
+    {
+        while (steps-- > 0 && stream.Read())
+        {
+            // The stream checks each response.
+        }
+    }
+
+    private CoreStream Stream()
     {
         if (_streams.Count == 0 || _draw.Chance("new stream", 3))
         {
             var name = $"stream {_streams.Count}";
-            _streams.Add(new StoreStream(_world, name, _store, _changes, () => Now));
+            _streams.Add(new CoreStream(_store, _model, borrows: _streams.Count % 2 == 0, Fail)
+            {
+                Log = line => _world.Log(name, line),
+            });
         }
 
         return _draw.OneOf("stream", _streams);
@@ -327,9 +352,8 @@ internal sealed class StoreTest
 
     private Response Step(Request request)
     {
-        var (state, response, changes) = Now.Step(request);
-        _states.Add(state);
-        _changes.AddRange(changes);
+        var response = _model.Apply(request);
+        _states.Add(_model.State);
         return response;
     }
 

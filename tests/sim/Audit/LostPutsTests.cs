@@ -1,6 +1,5 @@
 using Vigil.Model;
 using Vigil.Sim.Audit.Rounds;
-using Vigil.Sim.Harness.Checks.History;
 using Vigil.Tests.Sim.Oracle;
 using Xunit;
 

@@ -1,7 +1,6 @@
 using FsCheck;
 using FsCheck.Fluent;
 using Vigil.Model;
-using Vigil.Sim.Harness.Checks.History;
 using static Vigil.Tests.Sim.Oracle.HistoryScript;
 
 namespace Vigil.Tests.Sim.Oracle;

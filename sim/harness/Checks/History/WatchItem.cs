@@ -1,3 +1,5 @@
+using Vigil.Model;
+
 namespace Vigil.Sim.Harness.Checks.History;
 
 /// <summary>

@@ -1,3 +1,5 @@
+using Vigil.Model;
+
 namespace Vigil.Sim.Harness.Checks.History;
 
 /// <summary>One logical watch: everything it delivered to its user, across all its streams.</summary>

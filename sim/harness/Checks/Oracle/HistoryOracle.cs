@@ -31,7 +31,7 @@ public sealed class HistoryOracle(OracleOptions? options = null)
         {
             // If the writer of some revision was guessed, another guess might explain a snapshot, so a mismatch
             // proves nothing.
-            SnapshotLaw.Check(history, order, violations);
+            SnapshotLaw.Check(history, new CertifiedHistory(order, bounds), violations);
         }
 
         JudgeWatches(history, certificate, bounds, violations);

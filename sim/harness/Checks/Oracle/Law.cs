@@ -261,6 +261,9 @@ public sealed class Law
     /// <summary>The guarantee as a sentence.</summary>
     public string Guarantee { get; }
 
+    /// <summary>Returns the property that has the name of a rule of the model's watch.</summary>
+    internal static Law Of(Model.WatchRule rule) => All.Single(law => law.Name == $"{rule}");
+
     /// <summary>Returns the name.</summary>
     public override string ToString() => Name;
 

@@ -386,6 +386,6 @@ internal sealed class SimClient
             ? $"watch {watch} has {string.Join(", ", set)}"
             : "";
 
-    private Checks.History.WatchRequest ToRequest(WatchStep step) =>
+    private Model.WatchRequest ToRequest(WatchStep step) =>
         _knowledge.RequestOf(step) with { MayShare = _client.IsMerging };
 }

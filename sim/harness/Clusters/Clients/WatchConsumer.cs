@@ -18,7 +18,7 @@ internal sealed class WatchConsumer(
     VigilClient client,
     int clientNumber,
     WatchStep step,
-    Checks.History.WatchRequest request,
+    Model.WatchRequest request,
     HistoryRecorder history,
     Func<Task> rest,
     Action<Law, string> fail) : IWatchObserver, IProgressReader
@@ -156,17 +156,8 @@ internal sealed class WatchConsumer(
 
     public void DisbelievedProgress(long revision) => history.Progress(_record, revision);
 
-    public static ClientWatchOptions ToOptions(Checks.History.WatchRequest request, bool progressNotify) => new()
-    {
-        Key = ModelMapping.ToApi(request.Range.Key),
-        RangeEnd = ModelMapping.ToApi(request.Range.RangeEnd),
-        StartRevision = request.StartRevision,
-        PrevKv = request.PrevKv,
-        NoPut = request.NoPut,
-        NoDelete = request.NoDelete,
-        ProgressNotify = progressNotify,
-        CreatedNotify = true,
-    };
+    public static ClientWatchOptions ToOptions(Model.WatchRequest request, bool progressNotify) =>
+        request.ToClient() with { ProgressNotify = progressNotify, CreatedNotify = true };
 
     private bool IsRead => step.Resync || step.SnapshotFirst || step.FromLast || client.IsMerging;
 

@@ -1,6 +1,5 @@
 using Vigil.Core;
 using Vigil.Embedded;
-using Vigil.Server.Mapping;
 using Vigil.Sim.Harness.Checks.History;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters.Clients;
@@ -15,12 +14,12 @@ namespace Vigil.Sim.Harness.Clusters.Embedded;
 internal sealed class EmbeddedConsumer(
     int client,
     WatchStep step,
-    WatchRequest request,
+    Model.WatchRequest request,
     EmbeddedApp app,
     HistoryRecorder history,
     Action<Law, string> fail)
 {
-    private readonly List<(IReadOnlyList<Event> Kept, WatchEvent[] Recorded)> _responses = [];
+    private readonly List<(IReadOnlyList<Event> Kept, Model.WatchEvent[] Recorded)> _responses = [];
     private WatchRecord _record = history.StartWatch(client, request);
     private ReaderPauses _pauses = new(app.Process.Clock);
     private CancellationTokenSource _cancellation = new();
@@ -59,32 +58,21 @@ internal sealed class EmbeddedConsumer(
     /// <summary>Checks that no response has changed since it was delivered.</summary>
     public void CheckKeptResponses()
     {
-        if (_responses.Exists(static response => !response.Kept.Select(ToModel).SequenceEqual(response.Recorded)))
+        if (_responses.Exists(static one => !one.Kept.Select(WatchMapping.ToModel).SequenceEqual(one.Recorded)))
         {
             fail(Law.Faithful, $"{_record} kept a response whose events have changed since.");
         }
     }
 
-    private static WatchEvent ToModel(Event change) => ModelMapping.FromApi(new Api.Event
-    {
-        Type = (Api.Event.Types.EventType)change.Type,
-        Kv = change.Kv.ToWire(),
-        PrevKv = change.PrevKv?.ToWire(),
-    });
-
     /// <summary>Calls <c>WatchAsync</c>, and returns the function that enumerates its result.</summary>
     private Func<Task> Watch(VigilStore store)
     {
         _cancellation = new CancellationTokenSource();
-        var range = new KeyRange(Bytes.Copy(request.Range.Key.Span), Bytes.Copy(request.Range.RangeEnd.Span));
-        var options = StoreWatchOptions.For(range) with
+        var options = request.ToEmbedded() with
         {
             StartRevision = _next ?? request.StartRevision,
             SnapshotFirst = _needsSnapshot,
             Resync = step.Resync,
-            PrevKv = request.PrevKv,
-            NoPut = request.NoPut,
-            NoDelete = request.NoDelete,
         };
         if (_next is null)
         {
@@ -96,9 +84,9 @@ internal sealed class EmbeddedConsumer(
             history.Reconnected(_record);
         }
 
-        if (options == StoreWatchOptions.For(range) && _record.Id % 2 == 0)
+        if (options == StoreWatchOptions.For(options.Range) && _record.Id % 2 == 0)
         {
-            var events = store.WatchAsync(range);
+            var events = store.WatchAsync(options.Range);
             return () => ConsumeAsync(events);
         }
 
@@ -191,7 +179,7 @@ internal sealed class EmbeddedConsumer(
 
     private void Record(IReadOnlyList<Event> events)
     {
-        WatchEvent[] recorded = [.. events.Select(ToModel)];
+        Model.WatchEvent[] recorded = [.. events.Select(WatchMapping.ToModel)];
         _responses.Add((events, recorded));
         history.Events(_record, recorded[^1].Revision, recorded);
         var isUpToDate = _beganUpToDate && app.Stats is { BlockedTotal: 0, GivenUpTotal: 0 };
@@ -209,7 +197,7 @@ internal sealed class EmbeddedConsumer(
             fail(Law.Filtered, $"{_record} got a snapshot that it neither requested nor needed.");
         }
 
-        var pairs = ModelMapping.FromApi(snapshot.ToWire(new Api.ResponseHeader())).Kvs;
+        var pairs = snapshot.Kvs.Select(WatchMapping.ToModel).ToList();
         history.Closed(_record);
         history.Snapshot(new SnapshotRecord(
             _record.Id, history.Seq, snapshot.Revision, request.Range, IsNewest: false, pairs, IsHidden: false));

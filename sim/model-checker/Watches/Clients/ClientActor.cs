@@ -3,6 +3,7 @@ using Vigil.Api;
 using Vigil.Client;
 using Vigil.Seams;
 using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Clusters.Clients;
 using static Vigil.Sim.Harness.ModelChecking.StateViolation;
 
 namespace Vigil.Sim.Harness.ModelChecking.Watches.Clients;
@@ -124,8 +125,9 @@ internal sealed class ClientActor : Actor<ClientAction, ClientOutput, ClientView
 
     private Task WatchAsync(int index, int start)
     {
-        var options = _scope.Consumers[index].ToClient(start) with
+        var options = _scope.Consumers[index].ToClient() with
         {
+            StartRevision = start,
             CreatedNotify = start == 0,
             Resync = _scope.Resync,
             CursorStore = _cursors,

@@ -5,7 +5,7 @@ namespace Vigil.Sim.Harness.ModelChecking.Watches.Clients;
 internal sealed record ClientScope(string Name, Situations Required) : WatchScope(Name, Required)
 {
     /// <summary>The watch of each consumer; one or two. The consumers start in this order.</summary>
-    public WatchShape[] Consumers { get; init; } = [WatchShape.BothKeys];
+    public Model.WatchRequest[] Consumers { get; init; } = [WatchShapes.BothKeys];
 
     /// <summary>The client's endpoints, in the order in which it tries them. A follower lags by any amount.</summary>
     public MemberRole[] Endpoints { get; init; } = [MemberRole.Leader];

@@ -1,5 +1,4 @@
-using Vigil.Api;
-using Vigil.Sim.Harness.Checks.History;
+using Vigil.Model;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters.Clients;
 using static Vigil.Sim.Harness.ModelChecking.StateViolation;
@@ -9,8 +8,12 @@ namespace Vigil.Sim.Harness.ModelChecking.Watches.Clients;
 /// <summary>Checks everything that a consumer receives against the reference model.</summary>
 internal sealed class ConsumerOracle(ClientScope scope, MessageTable messages)
 {
-    /// <summary>The events of each message, in the model's types.</summary>
-    private readonly Dictionary<int, WatchEvent[]> _events = [];
+    /// <summary>Each message in the model's types.</summary>
+    private readonly Dictionary<int, WatchResponse> _responses = [];
+
+    /// <summary>The checker of each consumer. The state of the search has only its position.</summary>
+    private readonly WatchChecker[] _checkers = Array.ConvertAll(
+        scope.Consumers, shape => new WatchChecker(shape with { StartRevision = 1, Resync = scope.Resync }));
 
     /// <summary>Records an action of a consumer.</summary>
     public void OnAction(ref ConsumerState consumer, ClientAction action, MemberView leader)
@@ -43,43 +46,28 @@ internal sealed class ConsumerOracle(ClientScope scope, MessageTable messages)
     public Situations Check(ref ConsumerState consumer, ClientOutput output, MemberView leader)
     {
         Require(consumer.IsWatching, Law.InTime, "A watch delivers a response after it has ended.");
-        var check = CheckOf(consumer, output.Target, leader);
-        if (output.Kind == ClientOutputKind.Compacted)
+        var response = ResponseOf(output);
+        if (response is WatchResponse.Created)
         {
-            Require(!scope.Resync, Law.StateRebuilt, "A watch with Resync fails instead of delivering a snapshot.");
-            check.CheckCompactionError(output.Argument);
-            consumer = default;
-            return Situations.CompactionError;
-        }
-
-        if (messages[output.Argument] is RangeResponse snapshot)
-        {
-            consumer.Next = (byte)CheckSnapshot(check, snapshot);
-            return Situations.Resync;
-        }
-
-        var response = (WatchResponse)messages[output.Argument];
-        if (response.Created)
-        {
-            OnCreated(ref consumer, response.Header.Revision);
+            OnCreated(ref consumer, response.Revision);
             return Situations.None;
         }
 
-        Require(consumer.Next > 0, Law.AnsweredInOrder, "A watch delivers a response before its creation.");
-        if (response.IsProgressNotify)
+        var needsCreation = response is WatchResponse.Events or WatchResponse.Progress;
+        Require(consumer.Next > 0 || !needsCreation, Law.AnsweredInOrder, "A watch responds before its creation.");
+        consumer.Next = (byte)CheckerOf(consumer, output.Target).Check(response, leader.Store).Next;
+        switch (response)
         {
-            consumer.Next = (byte)check.CheckProgress(response.Header.Revision);
-            consumer.IsOwedProgress = false;
-            return response.WatchId == Core.WatchResponse.NoWatchId ? Situations.Progress : Situations.Notification;
+            case WatchResponse.Compacted:
+                Require(!scope.Resync, Law.StateRebuilt, "A watch with Resync fails instead of delivering a snapshot.");
+                consumer = default;
+                return Situations.CompactionError;
+            case WatchResponse.Progress:
+                consumer.IsOwedProgress = false;
+                return response.WatchId == WatchResponse.NoWatchId ? Situations.Progress : Situations.Notification;
+            default:
+                return response is WatchResponse.Snapshot ? Situations.Resync : Situations.Events;
         }
-
-        if (!_events.TryGetValue(output.Argument, out var events))
-        {
-            _events[output.Argument] = events = [.. response.Events.Select(ModelMapping.FromApi)];
-        }
-
-        consumer.Next = (byte)check.CheckEvents(events, response.Header.Revision);
-        return Situations.Events;
     }
 
     /// <summary>Checks that a consumer has received everything.</summary>
@@ -91,7 +79,7 @@ internal sealed class ConsumerOracle(ClientScope scope, MessageTable messages)
         }
 
         Require(consumer.Next > 0, Law.Convergence, "A watch is never created.");
-        CheckOf(consumer, index, leader).CheckAtRest();
+        CheckerOf(consumer, index).Idle(leader.Store);
         if (consumer.IsOwedProgress)
         {
             throw new StateViolationException(
@@ -99,17 +87,21 @@ internal sealed class ConsumerOracle(ClientScope scope, MessageTable messages)
         }
     }
 
-    private static long CheckSnapshot(DeliveryCheck check, RangeResponse snapshot)
+    private WatchResponse ResponseOf(ClientOutput output)
     {
-        var revision = snapshot.Header.Revision;
-        check.CheckCompactionError(check.Compacted);
-        Require(
-            revision >= check.Next
-            && revision <= check.History.Revision
-            && ModelMapping.FromApi(snapshot).Kvs.SequenceEqual(check.History.Read(check.Watch.Range, revision)),
-            Law.StateRebuilt,
-            "The snapshot differs from the model.");
-        return revision + 1;
+        if (output.Kind == ClientOutputKind.Compacted)
+        {
+            return new WatchResponse.Compacted(output.Argument);
+        }
+
+        if (!_responses.TryGetValue(output.Argument, out var response))
+        {
+            _responses[output.Argument] = response = messages[output.Argument] is Api.RangeResponse range
+                ? new WatchResponse.Snapshot(range.Header.Revision, ModelMapping.FromApi(range).Kvs)
+                : ((Api.WatchResponse)messages[output.Argument]).ToModel();
+        }
+
+        return response;
     }
 
     private void OnCreated(ref ConsumerState consumer, long revision)
@@ -125,6 +117,5 @@ internal sealed class ConsumerOracle(ClientScope scope, MessageTable messages)
     /// <summary>Without crashes, a saved position would only make equal states differ.</summary>
     private void Save(ref ConsumerState consumer) => consumer.Saved = scope.Crashes > 0 ? consumer.Next : default;
 
-    private DeliveryCheck CheckOf(ConsumerState consumer, int index, MemberView leader) =>
-        new(scope.Consumers[index], consumer.Next, leader.History, leader.Compacted);
+    private WatchChecker CheckerOf(ConsumerState consumer, int index) => _checkers[index] with { Next = consumer.Next };
 }

@@ -9,12 +9,15 @@ using static Vigil.Sim.Harness.ModelChecking.StateViolation;
 namespace Vigil.Sim.Harness.ModelChecking.Watches.Clients;
 
 /// <summary>What the rest of the system can see of a member.</summary>
-/// <param name="History">The writes that the member has applied.</param>
-/// <param name="Compacted">Its compacted revision.</param>
+/// <param name="Store">The writes and the compactions that the member has applied.</param>
 /// <param name="Sessions">The watch session of each call; null if the call has no session on this member.</param>
 /// <param name="Situations">The situations that its store has been in.</param>
-internal sealed record MemberView(
-    ModelHistory History, int Compacted, (bool CanSend, bool CanTick)?[] Sessions, Situations Situations);
+internal sealed record MemberView(ModelTimeline Store, (bool CanSend, bool CanTick)?[] Sessions, Situations Situations)
+{
+    public ModelHistory History => Store.History;
+
+    public int Compacted => Store.Compacted;
+}
 
 /// <summary>A real in-memory member with its watch and KV services. An output is the number of a response.</summary>
 internal sealed class MemberActor : Actor<ClientAction, int, MemberView>
@@ -77,7 +80,7 @@ internal sealed class MemberActor : Actor<ClientAction, int, MemberView>
         }
 
         var sessions = Array.ConvertAll(_sessions, static session => session?.View);
-        return new MemberView(_store.History, _store.Compacted, sessions, _store.FindSituations());
+        return new MemberView(_store.Model, sessions, _store.FindSituations());
     }
 
     private void ServeRange(RangeRequest request)

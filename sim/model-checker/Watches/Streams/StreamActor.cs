@@ -1,6 +1,9 @@
 using Vigil.Core;
+using Vigil.Model;
 using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Clusters.Clients;
 using Vigil.Sim.Harness.Clusters.Invariants;
+using static Vigil.Model.WatchResponse;
 using static Vigil.Sim.Harness.ModelChecking.StateViolation;
 
 namespace Vigil.Sim.Harness.ModelChecking.Watches.Streams;
@@ -18,7 +21,7 @@ internal readonly record struct StreamOutput(Situations Situation, string Text);
 internal sealed record StreamView(
     ModelHistory History, int Compacted, bool CanRead, int[] WatchIds, byte[] Taken, Situations Situations);
 
-/// <summary>The real store, one real stream, and a reader whose responses the oracle checks.</summary>
+/// <summary>The real store, one real stream, and a reader whose responses the model checks.</summary>
 internal sealed class StreamActor : Actor<StreamAction, StreamOutput, StreamView>, IResponseMemory
 {
     private static readonly int KindCount = Enum.GetValues<StreamActionKind>().Length;
@@ -26,19 +29,22 @@ internal sealed class StreamActor : Actor<StreamAction, StreamOutput, StreamView
     private readonly StreamScope _scope;
     private readonly ModeledStore _store;
     private readonly WatchStream _stream;
-    private readonly StreamOracle _oracle;
+    private readonly StreamChecker _checker;
     private readonly byte[] _taken = new byte[KindCount];
     private bool _hasMemory = true;
 
     /// <summary>The reader's wait; null while it is awake. A lost wake-up therefore leaves it at rest.</summary>
     private Task? _waiting;
 
+    /// <summary>A revision whose events went straight into the only watch's buffer; 0 if none is known.</summary>
+    private long _bufferedRevision;
+
     /// <summary>Creates an empty store and a stream whose reader waits.</summary>
     public StreamActor(StreamScope scope, ModelHistory empty)
     {
         _scope = scope;
         _store = new ModeledStore(scope.Store, empty);
-        _oracle = new StreamOracle(scope, _store);
+        _checker = new StreamChecker(_store.Model);
         _stream = _store.Real.OpenStream(int.MaxValue, memory: this);
         Wait();
         _store.EndStep();
@@ -58,7 +64,7 @@ internal sealed class StreamActor : Actor<StreamAction, StreamOutput, StreamView
         Call(input);
         if (_waiting is { IsCompleted: false })
         {
-            _oracle.CheckAtRest();
+            CheckAtRest();
         }
         else
         {
@@ -71,8 +77,9 @@ internal sealed class StreamActor : Actor<StreamAction, StreamOutput, StreamView
     /// <inheritdoc/>
     public override StreamView Inspect()
     {
+        int[] ids = [.. _checker.Watches.Select(static one => (int)one.Id)];
         var view = new StreamView(
-            _store.History, _store.Compacted, _waiting is null, [.. _oracle.WatchIds], _taken, _store.FindSituations());
+            _store.Model.History, _store.Model.Compacted, _waiting is null, ids, _taken, _store.FindSituations());
         _store.CheckReads();
         if (_scope.UsesPublicRead)
         {
@@ -97,7 +104,12 @@ internal sealed class StreamActor : Actor<StreamAction, StreamOutput, StreamView
                 break;
             case StreamActionKind.Write:
                 _store.Write(input.Write.GetValueOrDefault());
-                _oracle.OnWritten(wasAtRest: _waiting is not null);
+                var wantsPrevious = _checker.Watches.Any(static one => one.Watch.Request.PrevKv);
+                if (wantsPrevious && _scope.Watches == 1 && _waiting is not null)
+                {
+                    _bufferedRevision = _store.Model.Revision;
+                }
+
                 break;
             case StreamActionKind.Compact:
                 _store.Compact(input.Revision);
@@ -106,25 +118,26 @@ internal sealed class StreamActor : Actor<StreamAction, StreamOutput, StreamView
                 _store.Real.Scrub(_scope.Writes);
                 break;
             case StreamActionKind.Install:
-                _store.Install(input.Ahead(_store.History), input.Revision);
+                _store.Install(input.Ahead(_store.Model.History), input.Revision);
                 break;
             case StreamActionKind.Create:
-                var revisionBefore = _store.History.Revision;
+                var revisionBefore = _store.Model.Revision;
                 Preempt(input.Write);
-                var id = _stream.Create(_scope.Shapes[input.Number].ToStore(input.Revision));
-                _oracle.OnCreate(id, input.Number, input.Revision, revisionBefore);
+                var request = _scope.Shapes[input.Number] with { StartRevision = input.Revision };
+                var id = _stream.Create(request.ToCore());
+                Require(id == _checker.Create(request, revisionBefore), Law.Compatible, "Create returns a wrong ID.");
                 break;
             case StreamActionKind.Cancel:
                 Require(_stream.Cancel(input.Number), Law.AnsweredInOrder, "The stream does not know the watch.");
-                _oracle.OnCancel(input.Number);
+                _checker.Cancel(input.Number);
                 break;
             case StreamActionKind.RequestProgress:
                 _stream.RequestProgress();
-                _oracle.OnProgressRequest();
+                _checker.RequestProgress();
                 break;
             case StreamActionKind.Tick:
                 _stream.NotifyProgress();
-                _oracle.OnTick(wasAtRest: _waiting is not null);
+                _checker.Tick(isAtRest: _waiting is not null);
                 break;
             default:
                 throw new ArgumentOutOfRangeException(nameof(input));
@@ -147,14 +160,38 @@ internal sealed class StreamActor : Actor<StreamAction, StreamOutput, StreamView
         _hasMemory = true;
         if (isRead)
         {
-            var situation = _oracle.Check(response);
-            Outputs?.Add(new(situation, $"gets {StreamOracle.Describe(response)}"));
+            Check(response.ToModel());
         }
         else if (_scope.UsesPublicRead)
         {
             // The public read returns false only if nothing is left.
-            _oracle.CheckAtRest();
+            CheckAtRest();
         }
+    }
+
+    private void Check(Model.WatchResponse response)
+    {
+        var isBuffered = response is Events { Items: [.., var last] } && last.Revision == _bufferedRevision;
+        _checker.Check(isBuffered ? response.From(EventSource.Writes) : response);
+        _bufferedRevision = response is Progress ? _bufferedRevision : 0;
+        Outputs?.Add(new(SituationOf(response), $"gets {response}"));
+    }
+
+    private static Situations SituationOf(Model.WatchResponse response) => response switch
+    {
+        Events => Situations.Events,
+        Progress { WatchId: NoWatchId } => Situations.Progress,
+        Progress => Situations.Notification,
+        Compacted => Situations.CompactionError,
+        Canceled => Situations.Cancellation,
+        Rejected => Situations.Rejection,
+        _ => Situations.None,
+    };
+
+    private void CheckAtRest()
+    {
+        _checker.Idle();
+        _bufferedRevision = 0;
     }
 
     private void Wait()
@@ -165,7 +202,7 @@ internal sealed class StreamActor : Actor<StreamAction, StreamOutput, StreamView
 
     private void CheckResponsesStayValid()
     {
-        var kept = new List<(WatchResponse Response, Event[] Copy)>();
+        var kept = new List<(Core.WatchResponse Response, Event[] Copy)>();
         while (_stream.TryRead(out var response))
         {
             kept.Add((response, response.Events.ToArray()));

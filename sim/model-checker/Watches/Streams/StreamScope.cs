@@ -8,7 +8,7 @@ internal sealed record StreamScope(string Name, Situations Required) : WatchScop
     public int Watches { get; init; } = 1;
 
     /// <summary>The keys and options that each watch can have.</summary>
-    public WatchShape[] Shapes { get; init; } = [WatchShape.BothKeys];
+    public Model.WatchRequest[] Shapes { get; init; } = [WatchShapes.BothKeys];
 
     /// <summary>The number of times that all compacted history is freed at once.</summary>
     public int Scrubs { get; init; }

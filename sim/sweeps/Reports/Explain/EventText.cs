@@ -1,5 +1,4 @@
 using Vigil.Model;
-using Vigil.Sim.Harness.Checks.History;
 
 namespace Vigil.Sim.Harness.Reports.Explain;
 

@@ -18,7 +18,7 @@ internal sealed class WatchComparison
     private readonly List<DeliveredItem> _delivered = [];
     private readonly List<(WatchEvent Event, int Moment)> _events = [];
     private readonly List<(long Revision, int Moment, bool IsBroken)> _progress = [];
-    private readonly List<Change> _expected;
+    private readonly List<WatchEvent> _expected;
     private readonly long _start;
 
     private WatchComparison(ExecutionReport report, WatchRecord watch, IReadOnlyDictionary<long, int> momentOf)
@@ -27,7 +27,9 @@ internal sealed class WatchComparison
         _watch = watch;
         _momentOf = momentOf;
         _start = StartOf(watch);
-        _expected = _start > 0 && report.Order is { } order ? ExpectedFrom(watch.Request, order, _start) : [];
+        _expected = _start > 0 && report.Order is { } order
+            ? [.. new WatchChecker(watch.Request).From(_start).Undelivered(new CertifiedHistory(order, new([])))]
+            : [];
     }
 
     /// <summary>Compares one watch.</summary>
@@ -49,20 +51,6 @@ internal sealed class WatchComparison
         return created?.HeaderRevision + 1 ?? first?.Events[0].Revision ?? 0;
     }
 
-    private static List<Change> ExpectedFrom(WatchRequest request, CertifiedOrder order, long start)
-    {
-        var expectation = new WatchExpectation(request, order);
-        expectation.StartAt(start);
-        var expected = new List<Change>();
-        while (expectation.Next is { } next)
-        {
-            expected.Add(next);
-            expectation.MarkDelivered();
-        }
-
-        return expected;
-    }
-
     private WatchRow Compare()
     {
         foreach (var item in _watch.Items)
@@ -70,14 +58,12 @@ internal sealed class WatchComparison
             Take(item);
         }
 
-        var expected = _expected.Select(ToExpected).Where(e => e is not null).Select(e => e ?? throw new
-            InvalidOperationException("Null entries are filtered out."));
         return new WatchRow(
             _watch.Id,
             Timeline.LaneOf(_watch.Client),
             _watch.Request.ToString(),
             _momentOf[_watch.Invoked],
-            [.. expected],
+            [.. _expected.Select(ToExpected).OfType<ExpectedEvent>()],
             _delivered);
     }
 
@@ -146,7 +132,7 @@ internal sealed class WatchComparison
             return "not requested";
         }
 
-        if (_events.Any(item => IsSame(item.Event, e)))
+        if (_events.Any(item => e.IsSameChange(item.Event)))
         {
             return "duplicate";
         }
@@ -161,27 +147,27 @@ internal sealed class WatchComparison
             return "";
         }
 
-        var happened = order.Changes(e.Revision).FirstOrDefault(change => IsSame(change, e));
+        var happened = order.Changes(e.Revision).Select(_watch.Request.EventOf).FirstOrDefault(e.IsSameChange);
         if (happened is null)
         {
             return "never happened";
         }
 
-        var isRight = e.Kv.Equals(happened.Kv) && (e.PrevKv is null || e.PrevKv.Equals(happened.PrevKv));
+        var isRight = e == happened || e == happened with { PrevKv = null };
         var isLate = e.Revision < LastDelivered && _events.Count > 0;
         var isAfterProgress = _progress.Any(progress => progress.Revision >= e.Revision);
         return !isRight ? "wrong" : isLate ? "out of order" : isAfterProgress ? "too late" : "";
     }
 
-    private Change? NextUndelivered() =>
-        _expected.FirstOrDefault(change => !_events.Any(item => IsSame(change, item.Event)));
+    private WatchEvent? NextUndelivered() =>
+        _expected.FirstOrDefault(change => !_events.Any(item => change.IsSameChange(item.Event)));
 
     /// <summary>
     /// Returns an expected change with its label; null when the watch ended before the change was due.
     /// </summary>
-    private ExpectedEvent? ToExpected(Change change)
+    private ExpectedEvent? ToExpected(WatchEvent change)
     {
-        var isDelivered = _events.Any(item => IsSame(change, item.Event));
+        var isDelivered = _events.Any(item => change.IsSameChange(item.Event));
         var since = isDelivered ? -1 : MissedSince(change);
         var isOwed = _watch.IsLive && _report.History.Converged;
         if (!isDelivered && since < 0 && !isOwed)
@@ -205,16 +191,10 @@ internal sealed class WatchComparison
             || violation.Law == Law.Bookmarkable || violation.Law == Law.Atomic);
 
     /// <summary>The first moment that showed that a change was skipped; −1 for none.</summary>
-    private int MissedSince(Change change)
+    private int MissedSince(WatchEvent change)
     {
         var later = _events.Where(item => item.Event.Revision > change.Revision).Select(item => item.Moment);
         var said = _progress.Where(progress => progress.Revision >= change.Revision).Select(item => item.Moment);
         return later.Concat(said).DefaultIfEmpty(-1).Min();
     }
-
-    private static bool IsSame(Change change, WatchEvent e) =>
-        change.Revision == e.Revision && change.Type == e.Type && change.Kv.Key == e.Kv.Key;
-
-    private static bool IsSame(WatchEvent one, WatchEvent other) =>
-        one.Revision == other.Revision && one.Type == other.Type && one.Kv.Key == other.Kv.Key;
 }

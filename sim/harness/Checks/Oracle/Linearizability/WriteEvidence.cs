@@ -51,9 +51,12 @@ internal sealed class WriteEvidence
 
         foreach (var sighting in watches.Observations)
         {
-            AddPair(sighting.Event.Kv);
             AddWrite(sighting.Event.Kv.Key, sighting.Event.Revision);
-            Add(sighting.Event.PrevKv, sighting.Event.Revision - 1);
+            if (sighting.ShowsWholePairs)
+            {
+                AddPair(sighting.Event.Kv);
+                Add(sighting.Event.PrevKv, sighting.Event.Revision - 1);
+            }
         }
     }
 

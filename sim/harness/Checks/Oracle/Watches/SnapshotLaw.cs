@@ -10,17 +10,14 @@ namespace Vigil.Sim.Harness.Checks.Oracle;
 internal static class SnapshotLaw
 {
     /// <summary>Adds the violations of a history's snapshots.</summary>
-    public static void Check(ExecutionHistory history, CertifiedOrder order, List<Violation> violations)
+    public static void Check(ExecutionHistory history, IStoreHistory store, List<Violation> violations)
     {
         foreach (var snapshot in history.Snapshots)
         {
-            var right = snapshot.IsHidden ? [] : StateAt(order, snapshot);
-            var given = snapshot.Kvs.OrderBy(kv => kv.Key).ToArray();
-            if (!right.SequenceEqual(given))
+            if (Difference.Of("Kvs", Expected(store, snapshot), snapshot.Kvs) is { } difference)
             {
-                var text = $"Watch {snapshot.Watch} delivered the snapshot [{string.Join("; ", given)}] of "
-                    + $"{snapshot.Range} at revision {snapshot.Revision}, but the store had "
-                    + $"[{string.Join("; ", right)}].";
+                var text = $"Watch {snapshot.Watch} delivered a snapshot of {snapshot.Range} at revision "
+                    + $"{snapshot.Revision}, whose {difference}.";
                 violations.Add(new Violation(Law.StateRebuilt, text)
                 {
                     Watch = snapshot.Watch,
@@ -31,32 +28,12 @@ internal static class SnapshotLaw
         }
     }
 
-    private static List<KeyValue> StateAt(CertifiedOrder order, SnapshotRecord snapshot)
+    /// <remarks>etcd's sort is not stable, so any pair of the last revision can be the newest pair.</remarks>
+    private static IReadOnlyList<KeyValue> Expected(IStoreHistory store, SnapshotRecord snapshot)
     {
-        var live = new SortedDictionary<Blob, KeyValue>();
-        for (var revision = 2L; revision <= Math.Min(snapshot.Revision, order.LastRevision); revision++)
-        {
-            foreach (var change in order.Changes(revision))
-            {
-                live.Remove(change.Kv.Key);
-                if (change.Type == ChangeType.Put && snapshot.Range.Contains(change.Kv.Key))
-                {
-                    live.Add(change.Kv.Key, change.Kv);
-                }
-            }
-        }
-
-        return snapshot.IsNewest && live.Count > 0 ? [Newest(live.Values, snapshot.Kvs)] : [.. live.Values];
-    }
-
-    /// <summary>
-    /// Returns the newest pair. If the last revision changed several, any of them is valid, so the delivered one is
-    /// preferred.
-    /// </summary>
-    private static KeyValue Newest(IReadOnlyCollection<KeyValue> live, IReadOnlyList<KeyValue> given)
-    {
-        var last = live.Max(kv => kv.ModRevision);
-        return live.FirstOrDefault(kv => kv.ModRevision == last && given.Contains(kv))
-            ?? live.First(kv => kv.ModRevision == last);
+        var pairs = snapshot.IsHidden ? [] : store.PairsAt(snapshot.Range, snapshot.Revision);
+        return snapshot.IsNewest
+            ? [.. pairs.OrderByDescending(pair => (pair.ModRevision, snapshot.Kvs.Contains(pair))).Take(1)]
+            : pairs;
     }
 }

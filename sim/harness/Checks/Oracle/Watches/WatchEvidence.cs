@@ -82,7 +82,7 @@ internal sealed class WatchEvidence
         var previous = -1;
         for (; end < _observations.Count && _observations[end].Event.Revision == revision; end++)
         {
-            var place = IndexOf(changes, _observations[end].Event);
+            var place = IndexOf(changes, _observations[end]);
             var continuesWatch = end > first && ReferenceEquals(_observations[end].Watch, _observations[end - 1].Watch);
             if (place < 0 || (continuesWatch && place < previous))
             {
@@ -117,14 +117,15 @@ internal sealed class WatchEvidence
 
     private static long LastOf(WatchEvents events) => events.Events.Count == 0 ? 0 : events.Events[^1].Revision;
 
-    private static int IndexOf(IReadOnlyList<Change> changes, WatchEvent e)
+    private static int IndexOf(IReadOnlyList<Change> changes, Observation seen)
     {
         for (var i = 0; i < changes.Count; i++)
         {
-            var change = changes[i];
-            if (change.Type == e.Type && change.Kv.Equals(e.Kv))
+            // A compaction may have removed the previous pair.
+            var expected = seen.Watch.Request.EventOf(changes[i]);
+            if (seen.Event == expected || seen.Event == expected with { PrevKv = null })
             {
-                return e.PrevKv is null || e.PrevKv.Equals(change.PrevKv) ? i : -1;
+                return i;
             }
         }
 
@@ -214,7 +215,14 @@ internal sealed class WatchEvidence
     }
 
     /// <summary>An event and the watch that observed it.</summary>
-    internal readonly record struct Observation(WatchRecord Watch, WatchEvent Event);
+    internal readonly record struct Observation(WatchRecord Watch, WatchEvent Event)
+    {
+        private static readonly Change Sample =
+            new(ChangeType.Put, new KeyValue(Blob.Utf8("key"), Blob.Utf8("value"), 2, 3, 2, Lease: 1), null, Sub: 0);
+
+        /// <summary>Whether, by the model, this watch's events have every field of the stored pairs.</summary>
+        public bool ShowsWholePairs => Watch.Request.EventOf(Sample).Kv == Sample.Kv;
+    }
 
     private readonly record struct Coverage(WatchRecord Watch, long From, long To);
 }
