@@ -38,12 +38,16 @@ public static class Difference
                 ?? Field("Count", one.Count, other.Count)
                 ?? Field("More", one.More, other.More)),
             (TxnResponse one, TxnResponse other) => In(Field("Succeeded", one.Succeeded, other.Succeeded)
-                ?? Items("Responses", one.Responses, other.Responses, Of)),
+                ?? Items("Responses", one.Responses, other.Responses, OfInner)),
             _ => Field(name, expected, actual),
         };
 
         string? In(string? field) => field is null ? null : $"in {name}, {field}";
     }
+
+    /// <summary>etcd sends a nested transaction with an empty header.</summary>
+    private static string? OfInner(string name, Response? expected, Response? actual) =>
+        Of(name, expected is TxnResponse txn && actual?.Revision == 0 ? txn with { Revision = 0 } : expected, actual);
 
     private static string? Of(string name, Blob expected, Blob actual) => expected == actual
         ? null

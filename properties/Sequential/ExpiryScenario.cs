@@ -1,11 +1,12 @@
 using Vigil.Model;
 using Vigil.Properties.Sequential.Targets;
 using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Harness.Suites.Targets;
 
 namespace Vigil.Properties.Sequential;
 
 /// <summary>Runs <see cref="Step.Expire"/>. The store may revoke leases with the same deadline in any order.</summary>
-internal sealed class ExpiryScenario(Target target, ModelStore model, RequestChecker requests)
+internal sealed class ExpiryScenario(Target target, ModelStore model, StoreRunner requests)
 {
     private const int TimeToLive = 20;
 
@@ -19,7 +20,7 @@ internal sealed class ExpiryScenario(Target target, ModelStore model, RequestChe
         var leases = new List<long>();
         for (var key = 0; key < count; key++)
         {
-            leases.Add(await requests.GrantAsync(TimeToLive));
+            leases.Add(await target.GrantAsync(requests, TimeToLive));
             await requests.SendAsync(new PutRequest(KeySpan.KeyOf(key), Blob.Empty) { Lease = leases[^1] });
         }
 

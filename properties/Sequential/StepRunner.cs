@@ -1,10 +1,10 @@
 using System.Diagnostics;
 using Vigil.Model;
 using Vigil.Properties.Sequential.Targets;
-using Vigil.Properties.Store;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Clusters.Invariants;
+using Vigil.Sim.Harness.Suites.Targets;
 using Vigil.Sim.Harness.Workloads;
 
 namespace Vigil.Properties.Sequential;
@@ -18,7 +18,8 @@ internal sealed class StepRunner(Target target, ModelStore model, SequentialResu
     /// <summary>More responses than a reader gets in any case.</summary>
     private const int MaxResponses = 1_000_000;
 
-    private readonly RequestChecker _requests = new(target, model);
+    private readonly StoreRunner _requests =
+        new(target, model, Target.Fail) { AfterRequest = target.AfterRequestAsync };
     private readonly Queue<long> _leases = [];
     private int _values;
 
@@ -33,8 +34,7 @@ internal sealed class StepRunner(Target target, ModelStore model, SequentialResu
         }
 
         await ForReadersAsync(0, DrainAsync);
-        await _requests.SendAsync(new RangeRequest(KeyRange.All));
-        await _requests.SendAsync(new RangeRequest(KeyRange.All) { Revision = model.State.CompactRevision });
+        await _requests.CheckContentsAsync();
         await ForReadersAsync(0, reader => reader.CloseAsync());
         await target.WaitAsync(seconds: 1);
         LeakCheck.CheckStores([target.Store], Target.Fail);
@@ -69,6 +69,7 @@ internal sealed class StepRunner(Target target, ModelStore model, SequentialResu
         Step.Delete(var keys, var prevKv) => SendAsync(new DeleteRangeRequest(keys.ToRange()) { PrevKv = prevKv }),
         Step.Get(var keys, var at) => SendAsync(new RangeRequest(keys.ToRange()) { Revision = at.In(model.State) }),
         Step.Send send => SendAsync(send),
+        Step.Call call => _requests.SendAsync(call.Request),
         Step.Revoke => _requests.SendAsync(new LeaseRevokeRequest(_leases.TryDequeue(out var lease) ? lease : -1)),
         Step.Expire when target is CoreTarget => Task.CompletedTask,
         Step.Expire expire => new ExpiryScenario(target, model, _requests).RunAsync(expire),
@@ -92,7 +93,7 @@ internal sealed class StepRunner(Target target, ModelStore model, SequentialResu
         var lease = 0L;
         if (step.HasLease)
         {
-            lease = await _requests.GrantAsync(LongTimeToLive);
+            lease = await target.GrantAsync(_requests, LongTimeToLive);
             _leases.Enqueue(lease);
         }
 
@@ -145,9 +146,9 @@ internal sealed class StepRunner(Target target, ModelStore model, SequentialResu
         }
     }
 
-    private Task SendAsync(KvRequest request)
+    private Task<Response> SendAsync(KvRequest request)
     {
-        result.UsedOptions.Add(CoreModelBridge.ToOp(request));
+        result.UsedOptions.Add(request.ToOp());
         return _requests.SendAsync(request);
     }
 
@@ -183,23 +184,19 @@ internal sealed class StepRunner(Target target, ModelStore model, SequentialResu
     }
 
     /// <remarks>Only for <see cref="CoreTarget"/>, whose steps complete synchronously.</remarks>
-    private async Task InterruptAsync(Step.Interrupt step)
+    private Task InterruptAsync(Step.Interrupt step)
     {
-        var (storeLock, releases) = (target.Store.Lock, 0);
-        storeLock.OnReleased = OnReleased;
-        await RunAsync(step.Outer);
-        storeLock.OnReleased = null;
-
-        void OnReleased()
+        var releases = 0;
+        _requests.Interrupt(target.Store, () => Run(step.Outer), () =>
         {
             if (++releases % step.Every == 0 && releases <= step.Every * step.Times)
             {
-                storeLock.OnReleased = null;
                 result.WasInterrupted = true;
-                _requests.OnInterrupted();
-                Array.ForEach(step.Others, other => RunAsync(other).GetAwaiter().GetResult());
-                storeLock.OnReleased = OnReleased;
+                Array.ForEach(step.Others, Run);
             }
-        }
+        });
+        return Task.CompletedTask;
+
+        void Run(Step one) => RunAsync(one).GetAwaiter().GetResult();
     }
 }

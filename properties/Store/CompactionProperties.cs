@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using FsCheck;
 using FsCheck.Fluent;
 using Vigil.Core;
+using Vigil.Sim.Harness.Suites.Targets;
 using Vigil.Tests.Support;
 using Xunit;
 using M = Vigil.Model;
@@ -31,7 +32,7 @@ public sealed class CompactionProperties
         var changes = new List<M.Change>();
         foreach (var (request, step) in requests.OnModel())
         {
-            CoreModelBridge.Send(store, request);
+            store.Send(request);
             changes.AddRange(step.Changes);
             if (request is not M.CompactRequest || step.Response is M.RefusedResponse)
             {

@@ -1,8 +1,8 @@
 using FsCheck;
 using FsCheck.Fluent;
 using Vigil.Core;
+using Vigil.Properties.Sequential;
 using Vigil.Tests.Support;
-using M = Vigil.Model;
 
 namespace Vigil.Properties.Store;
 
@@ -26,38 +26,12 @@ public sealed class ModelAgainstStore
 
     private static Property Compare(Case test)
     {
-        var store = new WatchableStore(new StoreOptions { ScrubRevisionsMax = test.ScrubRevisionsMax });
-        var revision = M.State.Initial.Revision;
-        foreach (var (request, step) in test.Requests.OnModel())
+        var result = SequentialResult.Of(new SequentialCase
         {
-            var expected = CoreModelBridge.Text(step.Response);
-            var actual = CoreModelBridge.Send(store, request);
-            if (expected != actual)
-            {
-                return false.Label($"{request}\nmodel: {expected}\nstore: {actual}");
-            }
-
-            revision = step.Next.Revision;
-        }
-
-        var snapshot = store.ReadSnapshot().Value;
-        var copy = new WatchableStore(SnapshotFormat.Read(BytesOf(snapshot)));
-        return (store.CurrentRevision == revision).Label("the revisions part")
-            .And((copy.Hash().Value == store.Hash().Value).Label("a snapshot does not restore what was there"))
-            .And((copy.ListLeases().Count == store.ListLeases().Count).Label("a snapshot loses leases"));
-    }
-
-    private static byte[] BytesOf(StoreSnapshot snapshot)
-    {
-        var bytes = new MemoryStream();
-        foreach (var chunk in SnapshotFormat.Write(snapshot))
-        {
-            bytes.Write(chunk.Span);
-        }
-
-        return bytes.Length == SnapshotFormat.SizeOf(snapshot)
-            ? bytes.ToArray()
-            : throw new InvalidOperationException("The size that was announced is not the size.");
+            Limits = new StoreOptions { ScrubRevisionsMax = test.ScrubRevisionsMax },
+            Steps = [.. test.Requests.OnModel().Select(sent => new Step.Call(sent.Request)), new Step.Restart()],
+        });
+        return (result.Failure is null).Label($"{result.Failure}");
     }
 
     private sealed record Case(RequestSequence Requests, int ScrubRevisionsMax);

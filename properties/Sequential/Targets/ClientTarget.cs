@@ -5,6 +5,7 @@ using Vigil.Model;
 using Vigil.Server;
 using Vigil.Sim.Harness.Clusters.Clients;
 using Vigil.Sim.Harness.Clusters.Servers;
+using Vigil.Sim.Harness.Suites.Targets;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Properties.Sequential.Targets;
@@ -27,7 +28,7 @@ internal sealed class ClientTarget(SimWorld world, SequentialCase test, ModelSto
         (law, message) => world.Fail(law.Name, message));
 
     private VigilClient _client = null!;
-    private LibraryCalls _calls = null!;
+    private LibraryTarget _calls = null!;
 
     public override WatchableStore Store => _server.Store;
 
@@ -45,31 +46,20 @@ internal sealed class ClientTarget(SimWorld world, SequentialCase test, ModelSto
 
         usedOptions.Add(test.Client);
         _client = test.HasNamespace ? Connect(test.Client).WithNamespace(Prefix) : Connect(test.Client);
-        _calls = new LibraryCalls(_client);
+        _calls = new LibraryTarget(_client);
     }
 
-    public override async Task<Response> SendAsync(Request request)
-    {
-        try
-        {
-            return await _calls.SendAsync(request, CancellationToken.None);
-        }
-        catch (RpcException failure) when (ModelMapping.OutcomeOf(failure).Error is { } error)
-        {
-            return new RefusedResponse(error);
-        }
-    }
+    public override Task<Response> SendAsync(Request request) => _calls.SendAsync(request);
 
     /// <summary>Writes to the store directly. The watches make a little progress after every eighth revision.</summary>
     public override async Task<Response> SendInBurstAsync(Request request)
     {
         await ReaderPauses.YieldAsync(model.State.Revision % 8 == 0 ? 1 : 0);
-        return test.HasNamespace ? await SendAsync(request) : CoreCalls.Send(Store, request);
+        return test.HasNamespace ? await SendAsync(request) : Store.Send(request);
     }
 
     /// <summary>A client copies the keys by reading them as a stream.</summary>
-    public override Task<Response> ReadCopyAsync(Request request) =>
-        _calls.StreamAsync((RangeRequest)request, CancellationToken.None);
+    public override Task<Response> ReadCopyAsync(Request request) => _calls.StreamAsync((RangeRequest)request);
 
     public override Task WatchAsync(WatchRequest request, Step.Watch step)
     {

@@ -1,6 +1,7 @@
 using Vigil.Core;
 using Vigil.Model;
 using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Harness.Suites.Targets;
 
 namespace Vigil.Properties.Sequential.Targets;
 
@@ -24,7 +25,7 @@ internal sealed class CoreTarget(SequentialCase test, ModelStore model, List<obj
         return Task.CompletedTask;
     }
 
-    public override Task<Response> SendAsync(Request request) => Task.FromResult(CoreCalls.Send(_store, request));
+    public override Task<Response> SendAsync(Request request) => Task.FromResult(_store.Send(request));
 
     public override Task WatchAsync(WatchRequest request, Step.Watch step)
     {
@@ -40,11 +41,11 @@ internal sealed class CoreTarget(SequentialCase test, ModelStore model, List<obj
 
     public override Task RestartAsync()
     {
-        var hash = _store.Hash().Value;
-        _store = CoreCalls.Copy(_store);
-        return _store.Hash().Value == hash
+        var before = (_store.Hash().Value, _store.ListLeases().Count);
+        _store = _store.Copy(_store.Options);
+        return (_store.Hash().Value, _store.ListLeases().Count) == before
             ? DisconnectAsync()
-            : throw new BrokenException("A store and the store from its snapshot have different hashes.");
+            : throw new BrokenException("A store and the store from its snapshot differ in hash or leases.");
     }
 
     /// <summary>The store has no clock, so this method does the work of the server's progress timer.</summary>

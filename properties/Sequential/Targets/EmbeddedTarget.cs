@@ -6,6 +6,7 @@ using Vigil.Server.Node;
 using Vigil.Sim.Engine.Disk;
 using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Clusters.Embedded;
+using Vigil.Sim.Harness.Suites.Targets;
 using Vigil.Sim.Testing;
 using Vigil.Storage;
 
@@ -78,7 +79,7 @@ internal sealed class EmbeddedTarget(SimWorld world, SequentialCase test, ModelS
         }
         catch (StoreException rejected)
         {
-            return CoreCalls.ToModel(rejected.Error);
+            return rejected.Error.ToModel();
         }
     }
 
@@ -141,9 +142,7 @@ internal sealed class EmbeddedTarget(SimWorld world, SequentialCase test, ModelS
         _engine = await StoreEngine.OpenReadOnlyAsync(log, options, environment, CancellationToken.None);
         await using var store = Api = new VigilStore(_engine);
         FollowRetention();
-        var (requests, all) = (new RequestChecker(this, model), new RangeRequest(Model.KeyRange.All));
-        await requests.SendAsync(all);
-        await requests.SendAsync(all with { Revision = model.State.CompactRevision });
+        await new StoreRunner(this, model, Fail).CheckContentsAsync();
     }
 
     /// <summary>Applies an automatic compaction to the model, if the retention options permit it.</summary>

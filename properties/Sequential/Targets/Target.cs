@@ -2,12 +2,15 @@ using Vigil.Core;
 using Vigil.Model;
 using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Suites.Targets;
 
 namespace Vigil.Properties.Sequential.Targets;
 
 /// <summary>Adapts an API to the steps of a sequential case.</summary>
-internal abstract class Target
+internal abstract class Target : IStoreTarget
 {
+    private long _leases;
+
     /// <summary>The store behind the API. A restart replaces it.</summary>
     public abstract WatchableStore Store { get; }
 
@@ -22,12 +25,20 @@ internal abstract class Target
 
     public abstract Task<Response> SendAsync(Request request);
 
+    /// <summary>Grants a lease, and returns the ID that the API reports. Some APIs choose the ID themselves.</summary>
+    public async Task<long> GrantAsync(StoreRunner runner, long seconds)
+    {
+        var granted = await runner.SendAsync(
+            new LeaseGrantRequest(Id: 0, seconds), _ => SendAsync(new LeaseGrantRequest(++_leases, seconds)));
+        return ((LeaseGrantResponse)granted).Id;
+    }
+
     /// <summary>Sends one of many writes, in the cheapest way.</summary>
     public virtual Task<Response> SendInBurstAsync(Request request) => SendAsync(request);
 
     /// <summary>Sends a read to a store that is loaded from a new snapshot.</summary>
     public virtual Task<Response> ReadCopyAsync(Request request) =>
-        Task.FromResult(CoreCalls.Send(CoreCalls.Copy(Store), request));
+        Task.FromResult(Store.Copy(Store.Options).Send(request));
 
     /// <summary>Starts one of the watches of a step.</summary>
     public abstract Task WatchAsync(WatchRequest request, Step.Watch step);

@@ -4,9 +4,8 @@ using Vigil.Api.Peers;
 using Vigil.Core;
 using Vigil.Server;
 using Vigil.Server.Hosting.Migration;
-using Vigil.Server.Mapping;
 using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Harness.Suites.Targets;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Testing;
 
@@ -112,12 +111,10 @@ internal sealed class ModeledBackup(SimWorld world, CallInvoker server, ModeledS
 
     private void Compare(WatchableStore restored, long revision, long ofModel)
     {
-        var read = restored.Range(new RangeOp(KeyRange.All) { Revision = revision }).ValueOrThrow();
-        var answer = ModelMapping.FromApi(read.ToWire(new Api.ResponseHeader { Revision = _state.Revision }));
-        var request = new Model.RangeRequest(Model.KeyRange.All) { Revision = ofModel };
-        Require(
-            ResponseMatch.IsEqual(request, _state.Step(request).Response, answer, out var key),
-            $"different data at revision {revision}, from the key {key} on");
+        var all = new Model.RangeRequest(Model.KeyRange.All);
+        var actual = restored.Send(all with { Revision = revision }) with { Revision = _state.Revision };
+        var difference = Model.Difference.Of(_state.Step(all with { Revision = ofModel }).Response, actual);
+        Require(difference is null, $"different data at revision {revision}: {difference}");
     }
 
     private void Require(bool holds, string what)

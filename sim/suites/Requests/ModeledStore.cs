@@ -3,18 +3,19 @@ using Vigil.Model;
 using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Harness.Suites.Targets;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Harness.Suites.Requests;
 
-/// <summary>Sends one request at a time to a server and to the model, and compares their answers.</summary>
-internal sealed class ModeledStore(SimWorld world, CallInvoker server)
+/// <summary>Sends messages of etcd's API as they are, and checks what the model doesn't know about leases.</summary>
+internal sealed class ModeledStore(SimWorld world, CallInvoker server, ModelStore model, StoreRunner runner)
 {
     private readonly Api.KV.KVClient _kv = new(server);
     private readonly Api.Lease.LeaseClient _lease = new(server);
 
     /// <summary>The model.</summary>
-    public ModelStore Model { get; } = new();
+    public ModelStore Model => model;
 
     /// <summary>The current state of the model.</summary>
     public State State => Model.State;
@@ -24,10 +25,6 @@ internal sealed class ModeledStore(SimWorld world, CallInvoker server)
 
     /// <summary>The number of requests that may have been written to the log.</summary>
     public int Writes { get; private set; }
-
-    /// <summary>Whether an answer is that of the model.</summary>
-    public static bool IsEqual(Request request, Response expected, Response answer) => expected == answer
-        || (expected.Revision == answer.Revision && ResponseMatch.IsEqual(request, expected, answer, out _));
 
     /// <summary>Reads a range.</summary>
     public Task SendAsync(Api.RangeRequest range) =>
@@ -47,7 +44,7 @@ internal sealed class ModeledStore(SimWorld world, CallInvoker server)
 
         (range.SortOrder, range.SortTarget) = (default, default);
         range.MinModRevision = range.MaxModRevision = range.MinCreateRevision = range.MaxCreateRevision = 0;
-        Compare(ModelMapping.FromApi(range), await AnswerAsync(JoinAsync(), ModelMapping.FromApi));
+        await CompareAsync(ModelMapping.FromApi(range), JoinAsync(), ModelMapping.FromApi);
 
         async Task<Api.RangeResponse> JoinAsync()
         {
@@ -85,17 +82,18 @@ internal sealed class ModeledStore(SimWorld world, CallInvoker server)
         CompareAsync(grant, _lease.LeaseGrantAsync(grant).ResponseAsync);
 
     /// <summary>Compares the answer to a request that has just been sent.</summary>
-    public async Task CompareAsync<T>(Request request, Task<T> call, Func<T, Response> translate) =>
-        Compare(request, await AnswerAsync(call, translate));
+    public Task<Response> CompareAsync<T>(Request request, Task<T> call, Func<T, Response> translate)
+    {
+        Writes += request is RangeRequest ? 0 : 1;
+        return runner.SendAsync(request, _ => LibraryTarget.ResponseOfAsync(call, translate));
+    }
 
     /// <summary>The same for a grant.</summary>
     public async Task CompareAsync(Api.LeaseGrantRequest grant, Task<Api.LeaseGrantResponse> call)
     {
         var at = world.Scheduler.Now;
-        var answer = await AnswerAsync(call, ModelMapping.FromApi);
-        var granted = answer as LeaseGrantResponse;
-        Compare(new LeaseGrantRequest(grant.ID == 0 ? granted?.Id ?? 0 : grant.ID, grant.TTL), answer);
-        if (granted is not null)
+        var request = new LeaseGrantRequest(grant.ID, grant.TTL);
+        if (await CompareAsync(request, call, ModelMapping.FromApi) is LeaseGrantResponse granted)
         {
             Leases[granted.Id] = (granted.Seconds, at);
         }
@@ -165,39 +163,15 @@ internal sealed class ModeledStore(SimWorld world, CallInvoker server)
         (await _lease.LeaseLeasesAsync(list)).Leases.Select(static lease => lease.ID).Order(),
         Leases.Keys);
 
-    private static async Task<Response> AnswerAsync<T>(Task<T> call, Func<T, Response> translate)
-    {
-        try
-        {
-            return translate(await call);
-        }
-        catch (RpcException failure) when (ModelMapping.OutcomeOf(failure).Error is { } refusal)
-        {
-            return new RefusedResponse(refusal);
-        }
-    }
-
-    private Task CompareAsync<T>(Request request, AsyncUnaryCall<T> call, Func<T, Response> translate) =>
+    private Task<Response> CompareAsync<T>(Request request, AsyncUnaryCall<T> call, Func<T, Response> translate) =>
         CompareAsync(request, call.ResponseAsync, translate);
-
-    private void Compare(Request request, Response answer)
-    {
-        var expected = Model.Apply(request);
-        Writes += request is RangeRequest ? 0 : 1;
-        if (!IsEqual(request, expected, answer))
-        {
-            Fail($"{request}", ResponseText.Of(answer), ResponseText.Of(expected));
-        }
-    }
 
     private void Compare<T>(string request, IEnumerable<T> answer, IEnumerable<T> expected)
     {
         if (!answer.SequenceEqual(expected))
         {
-            Fail(request, $"[{string.Join(", ", answer)}]", $"[{string.Join(", ", expected)}]");
+            var (actual, right) = (string.Join(", ", answer), string.Join(", ", expected));
+            world.Fail(Law.Compatible.Name, $"{request} returned [{actual}], but the model returned [{right}]");
         }
     }
-
-    private void Fail(string request, string answer, string expected) =>
-        world.Fail(Law.Compatible.Name, $"{request} returned {answer}, but the model returned {expected}");
 }

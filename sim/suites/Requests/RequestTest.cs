@@ -9,6 +9,7 @@ using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters.Invariants;
 using Vigil.Sim.Harness.Clusters.Servers;
+using Vigil.Sim.Harness.Suites.Targets;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Harness.Workloads.Faults;
 using Vigil.Sim.Testing;
@@ -49,6 +50,7 @@ internal sealed class RequestTest
     private readonly WorkloadRandom _draw;
     private readonly IServers _servers;
     private readonly CallInvoker _server;
+    private readonly StoreRunner _runner;
     private readonly ModeledStore _store;
     private readonly SchemaRandom _schema;
     private readonly List<GrpcStream> _streams = [];
@@ -89,7 +91,9 @@ internal sealed class RequestTest
             _server = new NamespaceInvoker(_server, new NamespaceKeys(ByteString.CopyFromUtf8(prefix)));
         }
 
-        _store = new ModeledStore(world, _server);
+        var model = new Model.ModelStore();
+        _runner = new StoreRunner(new LibraryTarget(client), model, Fail);
+        _store = new ModeledStore(world, _server, model, _runner);
         _schema = new SchemaRandom(_draw, () => _store.State.Revision) { Variations = _draw };
         _library = new LibraryRequests(world, _draw, _schema, _store, client);
     }
@@ -138,7 +142,7 @@ internal sealed class RequestTest
             await SettleAsync(_draw.Chance("uses library", library) ? _library.ActAsync : _draw.OneOf("request", acts));
         }
 
-        await _store.SendAsync(All);
+        await _runner.CheckContentsAsync();
         await CloseAsync();
         if (_servers is ClusterHost cluster)
         {

@@ -16,7 +16,7 @@ namespace Vigil.Sim.Harness.Suites.Store;
 /// Calls the store as a library, with requests from the schema and watches that are read at any time. Wherever a call
 /// or a timer releases the store's lock, other calls may run to their end, as those of another thread could.
 /// </summary>
-internal sealed class StoreTest
+internal sealed class StoreTest : IStoreTarget
 {
     private const int MaxScrubSteps = 20;
 
@@ -33,9 +33,7 @@ internal sealed class StoreTest
     private readonly Action[] _acts;
     private readonly ModelStore _model = new();
     private readonly List<CoreStream> _streams = [];
-
-    /// <summary>All states of the model so far. A call that changes nothing may see any since it began.</summary>
-    private readonly List<State> _states = [State.Initial];
+    private readonly StoreRunner _runner;
     private WatchableStore _store;
 
     /// <summary>Null if no time passes.</summary>
@@ -53,6 +51,7 @@ internal sealed class StoreTest
         };
         _store = new WatchableStore(
             options.ToStoreOptions() with { AnswerBytesMax = _draw.OneOf("answer bytes", AnswerSizes) });
+        _runner = new StoreRunner(this, _model, Fail);
         _schema = new SchemaRandom(_draw, () => Now.Revision) { Variations = _draw };
         _isLogged = _draw.Chance("through the log", 50);
         _switchPercent = _draw.OneOf("switches", SwitchPercents);
@@ -66,10 +65,13 @@ internal sealed class StoreTest
             [Put, .. all.SelectMany(one => Enumerable.Repeat(one.Act, one.Weight * _draw.OneOf("weight", Weights)))];
     }
 
-    private State Now => _states[^1];
+    private State Now => _model.State;
 
     /// <summary>Runs one execution.</summary>
     public static Task RunAsync(SimWorld world) => new StoreTest(world).RunAsync();
+
+    /// <summary>Sends a request to a copy of the store that has no limit for responses.</summary>
+    public Task<Response> SendAsync(Request request) => Task.FromResult(Unlimited().Send(request));
 
     private async Task RunAsync()
     {
@@ -89,6 +91,7 @@ internal sealed class StoreTest
 
         _streams.ForEach(static stream => Read(stream, int.MaxValue));
         _streams.ForEach(static stream => stream.Dispose());
+        await _runner.CheckContentsAsync();
         LeakCheck.CheckStores([_store], Fail);
         MemoryCheck.Check(_store, hasRested: false, Fail);
     }
@@ -102,24 +105,22 @@ internal sealed class StoreTest
     private void Put()
     {
         var put = _schema.Draw<Api.PutRequest>();
-        Call(ModelMapping.FromApi(put), Execute, static (one, head) => ModelMapping.FromApi(one.ToWire(head)));
-
-        Result<PutResult> Execute() =>
-            _isLogged ? _store.Apply(new WriteCommand(Logged(put.ToOp()))).As<PutResult>() : _store.Put(put.ToOp());
+        Call(ModelMapping.FromApi(put), () => _isLogged
+            ? _store.Apply(new WriteCommand(Logged(put.ToOp()))).As<PutResult>().ToModel()
+            : _store.Send(put.ToOp()));
     }
 
     private void Delete() => Delete(_schema.Draw<Api.DeleteRangeRequest>());
 
     private void Delete(Api.DeleteRangeRequest delete) =>
-        Call(ModelMapping.FromApi(delete), () => _store.DeleteRange(Logged(delete.ToOp())), static (one, head) =>
-            ModelMapping.FromApi(one.ToWire(head)));
+        Call(ModelMapping.FromApi(delete), () => _store.Send(Logged(delete.ToOp())));
 
     /// <summary>Frees every version that an interrupted reader doesn't hold.</summary>
     private void DropEverything()
     {
         var zero = Google.Protobuf.ByteString.CopyFrom(0);
         Delete(new Api.DeleteRangeRequest { Key = zero, RangeEnd = zero });
-        Change(new CompactRequest(Now.Revision), _store.Compact(Now.Revision).IsOk);
+        Send(new CompactRequest(Now.Revision));
         for (var step = 0; step < MaxScrubSteps && _store.Scrub(MaxScrubSteps); step++)
         {
             // Scrubbing doesn't finish while history is held.
@@ -129,30 +130,24 @@ internal sealed class StoreTest
     private void Txn()
     {
         var txn = _schema.Draw<Api.TxnRequest>();
-        Call(ModelMapping.FromApi(txn), () => _store.Txn(Logged(txn.ToOp())), static (one, head) =>
-            ModelMapping.FromApi(one.ToWire(head)));
+        Call(ModelMapping.FromApi(txn), () => _store.Send(Logged(txn.ToOp())));
     }
 
     private void Range()
     {
         var range = _schema.Draw<Api.RangeRequest>();
-        Call(ModelMapping.FromApi(range), () => _store.Range(range.ToOp()), ToModel);
+        Call(ModelMapping.FromApi(range), () => _store.Send(range.ToOp()));
     }
 
-    private void ReadSnapshot() => Call(
-        new RangeRequest(Model.KeyRange.All),
-        () =>
-        {
-            var parts = SnapshotFormat.Write(_store.ReadSnapshot().ValueOrThrow());
-            var snapshot = SnapshotFormat.Read([.. parts.SelectMany(static part => part.ToArray())]);
-            return new WatchableStore(snapshot).Range(new RangeOp(Core.KeyRange.All));
-        },
-        ToModel);
+    private void ReadSnapshot() =>
+        Call(new RangeRequest(Model.KeyRange.All), () => Unlimited().Send(new RangeOp(Core.KeyRange.All)));
+
+    private WatchableStore Unlimited() => _store.Copy(new StoreOptions());
 
     private void Compact()
     {
         var revision = Math.Max(1, Now.Revision - (Below("back", 3) * Below("far", 4)));
-        Change(new CompactRequest(revision), _store.Compact(revision).IsOk);
+        Send(new CompactRequest(revision));
     }
 
     private void Lease()
@@ -163,13 +158,9 @@ internal sealed class StoreTest
         {
             _timers.UseLease(id);
         }
-        else if (_draw.Chance("grants", 70))
-        {
-            Change(new LeaseGrantRequest(id, 3600), _store.GrantLease(id, 3600).IsOk);
-        }
         else
         {
-            Change(new LeaseRevokeRequest(id), _store.RevokeLease(id).IsOk);
+            Send(_draw.Chance("grants", 70) ? new LeaseGrantRequest(id, 3600) : new LeaseRevokeRequest(id));
         }
     }
 
@@ -260,71 +251,35 @@ internal sealed class StoreTest
         return _draw.OneOf("stream", _streams);
     }
 
-    private static Response ToModel(RangeResult range, Api.ResponseHeader header) =>
-        ModelMapping.FromApi(range.ToWire(header));
-
-    /// <summary>Makes a call and checks its answer. Others may interrupt it, unless it interrupts one.</summary>
-    private void Call<T>(Request request, Func<Result<T>> call, Func<T, Api.ResponseHeader, Response> translate)
-        where T : OpResult
+    /// <summary>Makes a call. Others may interrupt it, unless it interrupts one.</summary>
+    private void Call(Request request, Func<Response> call)
     {
-        var (first, isOuter, written) = (_states.Count - 1, _interrupted is null, (Response?)null);
-        if (isOuter)
+        if (_interrupted is not null)
         {
-            _world.Log("store", () => $"begins {request}");
-            (_interrupted, _store.Lock.OnReleased) = (request, Switch);
-        }
-
-        var served = TryCall(call);
-        (_interrupted, _store.Lock.OnReleased) = (isOuter ? null : _interrupted, null);
-        written ??= _store.CurrentRevision > Now.Revision ? Step(request) : null;
-        if (served is not { } result)
-        {
-            _world.Log("store", () => $"has no memory for the response to {request}");
-            if (written is null && _states[first..].All(state => state.Step(request).Changes.Count > 0))
-            {
-                _world.Fail(Law.Compatible.Name, $"{request} was not applied, because its response is too large");
-            }
-
+            Send(request, call);
             return;
         }
 
-        var answer = result.IsOk
-            ? translate(result.Value, new Api.ResponseHeader { Revision = result.Value.Revision })
-            : new RefusedResponse(ModelMapping.OutcomeOf(result.Error.ToException()).Error ?? default);
-        _world.Log("store", () => $"responds to {request} with {ResponseText.Of(answer)}");
-        Response[] possible = written is not null ? [written]
-            : [.. _states[first..].Select(state => state.Step(request))
-                .Where(static step => step.Changes.Count == 0).Select(static step => step.Response)];
-        if (!possible.Any(one => ModeledStore.IsEqual(request, one, answer)))
-        {
-            _world.Fail(
-                Law.Compatible.Name,
-                $"{request} returned {ResponseText.Of(answer)}, "
-                + $"but the model returned [{string.Join(" or ", possible.Select(ResponseText.Of).Distinct())}]");
-        }
-
-        void Switch()
-        {
-            _store.Lock.OnReleased = null;
-            written ??= _store.CurrentRevision > Now.Revision ? Step(request) : null;
-            Interrupt();
-            _store.Lock.OnReleased = Switch;
-        }
+        _world.Log("store", () => $"begins {request}");
+        _interrupted = request;
+        _runner.Interrupt(_store, () => Send(request, call), Interrupt);
+        _interrupted = null;
     }
 
-    /// <summary>Makes a call; returns null if its answer exceeds the limit of this execution.</summary>
-    private Result<T>? TryCall<T>(Func<Result<T>> call)
-        where T : OpResult
+    private void Send(Request request, Func<Response>? call = null) => _runner.Send(request, _store, () =>
     {
         try
         {
-            return call();
+            var response = call?.Invoke() ?? _store.Send(request);
+            _world.Log("store", () => $"responds to {request} with {ResponseText.Of(response)}");
+            return response;
         }
         catch (InsufficientMemoryException) when (_store.Options.AnswerBytesMax < long.MaxValue)
         {
+            _world.Log("store", () => $"has no memory for the response to {request}");
             return null;
         }
-    }
+    });
 
     private void Interrupt()
     {
@@ -340,21 +295,14 @@ internal sealed class StoreTest
         }
     }
 
-    /// <summary>Checks a change that was made under one hold of the lock.</summary>
+    /// <summary>Checks a change that the timers have made under one hold of the lock.</summary>
     private void Change(Request request, bool isOk)
     {
         _world.Log("store", () => $"{(isOk ? "completes" : "rejects")} {request}");
-        if (isOk == (Step(request) is RefusedResponse))
+        if (isOk == (_model.Apply(request) is RefusedResponse))
         {
             _world.Fail(Law.Compatible.Name, $"the model differs about {request}");
         }
-    }
-
-    private Response Step(Request request)
-    {
-        var response = _model.Apply(request);
-        _states.Add(_model.State);
-        return response;
     }
 
     private void Fail(Law law, string what) => _world.Fail(law.Name, what);

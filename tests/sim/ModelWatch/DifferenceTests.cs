@@ -16,6 +16,14 @@ public sealed class DifferenceTests
         Assert.Null(Difference.Of(Txn, Txn with { Responses = [Range with { Kvs = [Pair with { }] }] }));
 
     [Fact]
+    public void Only_a_nested_transaction_may_lack_its_revision()
+    {
+        var withoutHeader = Txn with { Revision = 0 };
+        Assert.Null(Difference.Of(Txn with { Responses = [Txn] }, Txn with { Responses = [withoutHeader] }));
+        Differs("Revision is 0", Txn, withoutHeader);
+    }
+
+    [Fact]
     public void Each_field_is_named()
     {
         Differs("Revision is 3 instead of 2", Range, Range with { Revision = 3 });

@@ -1,0 +1,31 @@
+using Grpc.Core;
+using Vigil.Client;
+using Vigil.Model;
+using Vigil.Sim.Harness.Clusters.Clients;
+
+namespace Vigil.Sim.Harness.Suites.Targets;
+
+/// <summary>Calls a <see cref="VigilClient"/> with the types of the model.</summary>
+internal sealed class LibraryTarget(VigilClient client) : IStoreTarget
+{
+    private readonly LibraryCalls _calls = new(client);
+
+    /// <summary>Converts the response of a gRPC call, or the status with which the store has rejected it.</summary>
+    public static async Task<Response> ResponseOfAsync<T>(Task<T> call, Func<T, Response> convert)
+    {
+        try
+        {
+            return convert(await call);
+        }
+        catch (RpcException failure) when (ModelMapping.OutcomeOf(failure).Error is { } error)
+        {
+            return new RefusedResponse(error);
+        }
+    }
+
+    public Task<Response> SendAsync(Request request) =>
+        ResponseOfAsync(_calls.SendAsync(request, CancellationToken.None), static response => response);
+
+    /// <summary>Reads a range in parts.</summary>
+    public Task<Response> StreamAsync(RangeRequest range) => _calls.StreamAsync(range, CancellationToken.None);
+}
