@@ -19,7 +19,7 @@ internal sealed class StoryWorld
 
     private readonly Scheduler _scheduler = new(new ChoiceStream(new ReplayChooser([], isStrict: false)));
     private readonly SimNetwork _network;
-    private readonly ServerHost _server;
+    private readonly SimCluster _server;
     private readonly SimProcess _narrator;
     private readonly SortedDictionary<string, (VigilClient Client, SimProcess Process)> _clients =
         new(StringComparer.Ordinal);
@@ -31,19 +31,18 @@ internal sealed class StoryWorld
     {
         _network = new SimNetwork(_scheduler, new LinkOptions { WindowBytes = options.WindowBytes });
         _narrator = _scheduler.NewProcess("narrator");
-        var store = new WatchableStore(new StoreOptions
+        var store = new StoreOptions
         {
             BufferEventsMax = options.BufferEventsMax,
             BatchEventsMax = options.BatchEventsMax,
             SyncRevisionsMax = options.SyncRevisionsMax,
-        });
-        _server = new ServerHost(
-            _scheduler,
-            _network,
-            store,
+        };
+        var plan = ClusterPlan.Of(
+            new WorldOptions(),
+            mutants: default,
             (where, failure) => _seen.Add($"BUG in {where}: {failure.Message}"),
-            new WorldOptions().ToServerLimits(),
             (law, what) => _seen.Add($"BUG, {law}: {what}"));
+        _server = SimCluster.Start(_scheduler, _network, plan with { Store = store });
     }
 
     public IReadOnlyList<string> TakeSeen()
@@ -73,7 +72,7 @@ internal sealed class StoryWorld
                 WatchOf(command).Stop();
                 break;
             case "reset":
-                _network.Reset(command.Word(0, "a client"), ServerHost.Name);
+                _network.Reset(command.Word(0, "a client"), ServerNames.Single);
                 break;
             case "block" or "unblock":
                 SetBlocked(command.Word(0, "a client"), command.Verb == "block");
@@ -104,7 +103,7 @@ internal sealed class StoryWorld
         var process = _scheduler.NewProcess(name);
         process.OnFailure = (where, failure) => _seen.Add($"BUG in {where}: {failure.Message}");
         var client = new VigilClient(
-            [_network.Connect(process, ServerHost.Name)], new VigilClientOptions(), process.Clock, process);
+            [_network.Connect(process, ServerNames.Single)], new VigilClientOptions(), process.Clock, process);
         _clients.Add(name, (client, process));
     }
 
@@ -154,8 +153,8 @@ internal sealed class StoryWorld
 
     private void SetBlocked(string client, bool isBlocked)
     {
-        _network.SetBlocked(client, ServerHost.Name, isBlocked);
-        _network.SetBlocked(ServerHost.Name, client, isBlocked);
+        _network.SetBlocked(client, ServerNames.Single, isBlocked);
+        _network.SetBlocked(ServerNames.Single, client, isBlocked);
     }
 
     private void Settle(TimeSpan time)

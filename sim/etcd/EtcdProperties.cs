@@ -23,10 +23,10 @@ public static class EtcdProperties
         ArgumentNullException.ThrowIfNull(connect);
         world.HasStableSites = true;
         var history = new HistoryRecorder(world.Clock);
-        await Task.WhenAll(DrawScripts(world).Select((steps, number) => world.Start(
+        await Task.WhenAll(DrawScripts(world).Select((script, number) => world.Start(
             AdapterCaller.NameOf(number),
-            process => new AdapterCaller(world, process, connect(process), history, number) { IsTraced = true }
-                .RunAsync(steps)).Completion));
+            process => new AdapterCaller(world, process, connect(process), history, number, script) { IsTraced = true }
+                .RunAsync()).Completion));
         await world.Delay(new EtcdOptions().SettleTime);
         Judge(world, history, hasOneMember: false);
     }
@@ -45,9 +45,9 @@ public static class EtcdProperties
         }
 
         var history = new HistoryRecorder(etcd.World.Clock);
-        var clients = Task.WhenAll(DrawScripts(etcd.World).Select((steps, number) => etcd.StartClient(
+        var clients = Task.WhenAll(DrawScripts(etcd.World).Select((script, number) => etcd.StartClient(
             AdapterCaller.NameOf(number),
-            app => new AdapterCaller(etcd.World, app.Process, connect(app), history, number).RunAsync(steps))
+            app => new AdapterCaller(etcd.World, app.Process, connect(app), history, number, script).RunAsync())
             .Completion));
 
         // The clients compact, because the oracle must know every write. A crash would end a recorded watch.
@@ -58,8 +58,8 @@ public static class EtcdProperties
         Judge(etcd.World, history, etcd.HasOneMember);
     }
 
-    private static IEnumerable<IReadOnlyList<ScriptStep>> DrawScripts(SimWorld world) =>
-        WorkloadProfiles.AnyProperty.Draw(world.Scheduler.Choices).Clients.Select(static client => client.Steps);
+    private static IReadOnlyList<ClientScript> DrawScripts(SimWorld world) =>
+        WorkloadProfiles.AnyProperty.Draw(world.Scheduler.Choices).Clients;
 
     private static void Judge(SimWorld world, HistoryRecorder recorder, bool hasOneMember)
     {

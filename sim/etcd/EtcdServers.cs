@@ -3,7 +3,6 @@ using Vigil.Core;
 using Vigil.Seams;
 using Vigil.Server;
 using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters.Clients;
 using Vigil.Sim.Harness.Clusters.Servers;
 using Vigil.Sim.Harness.Workloads;
@@ -16,7 +15,7 @@ namespace Vigil.Sim.Etcd;
 /// <param name="world">The world of the execution.</param>
 /// <param name="host">The running servers.</param>
 /// <param name="history">Records the writes of these servers.</param>
-internal sealed class EtcdServers(SimWorld world, IServers host, StoreHistory history)
+internal sealed class EtcdServers(SimWorld world, SimCluster host, StoreHistory history)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
@@ -47,13 +46,11 @@ internal sealed class EtcdServers(SimWorld world, IServers host, StoreHistory hi
     public string? Isolated { get; private set; }
 
     /// <summary>The member that leads the majority; null during an election.</summary>
-    public string? Leader => host is not ClusterHost ? Names[0] : Majority
+    public string? Leader => host.InMemory?.Name ?? Majority
         .Where(static member => member.Node is { } node && node.Status.Leader == node.Id)
         .MaxBy(static member => member.Node?.Status.Term)?.Name;
 
-    private IEnumerable<MemberHost> Members => (host as ClusterHost)?.Members ?? [];
-
-    private IEnumerable<MemberHost> Majority => Members.Where(member => member.Name != Isolated);
+    private IEnumerable<MemberHost> Majority => host.Members.Where(member => member.Name != Isolated);
 
     /// <summary>Starts one server without consensus, or a cluster with disks.</summary>
     public static EtcdServers Start(SimWorld world, int members, EtcdFaults faults)
@@ -65,52 +62,32 @@ internal sealed class EtcdServers(SimWorld world, IServers host, StoreHistory hi
         var batch = variation.Choose<int?>("etcd.batch", null, 1, 2);
         var auth = new AuthOptions { BcryptCost = 4 };
         auth = auth with { TokenTtl = variation.Choose("etcd.token-ttl", auth.TokenTtl, TimeSpan.FromSeconds(10)) };
-        if (members == 1)
+        var options = new WorldOptions { Members = members == 1 ? 0 : members };
+        var cluster = SimCluster.Start(world, options, plan => plan with
         {
-            var store = new WatchableStore(WithBatches(new StoreOptions()));
-            history.Observe(store);
-            var server = new ServerHost(
-                world.Scheduler, world.Network, store, OnException, Limits, OnViolation, leaseIds: new(), auth: auth)
-            {
-                KeepsUsers = true,
-            };
-            return new EtcdServers(world, server, history) { Variation = variation };
-        }
-
-        var options = new WorldOptions { Members = members };
-        var plan = ClusterPlan.Of(options, mutants: default, OnException, OnViolation) with
-        {
+            Store = WithBatches(members == 1 ? new StoreOptions() : plan.Store),
+            Node = plan.Node with { MaxProposals = new Server.Node.NodeOptions().MaxProposals },
             Limits = Limits,
             HasUsers = true,
             Auth = auth,
             LeaseIds = new(),
             OnStore = history.Observe,
-        };
-        plan = plan with
-        {
-            Node = plan.Node with { MaxProposals = new Server.Node.NodeOptions().MaxProposals },
-            Store = WithBatches(plan.Store),
-        };
-        var cluster = new ClusterHost(world.Scheduler, world.Network, options, plan);
+            OnFailure = (task, exception) => world.Threw(StoreHistory.TraceName, task, exception),
+        });
         return new EtcdServers(world, cluster, history) { Variation = variation };
 
         StoreOptions WithBatches(StoreOptions limits) =>
             batch is { } size ? limits with { BatchEventsMax = size, SyncRevisionsMax = size } : limits;
-
-        void OnException(string task, Exception exception) => world.Threw(StoreHistory.TraceName, task, exception);
-
-        void OnViolation(Law law, string message) => world.Fail(law.Name, message);
     }
 
     /// <summary>Returns the store of a member; null while the member is down.</summary>
-    public WatchableStore? StoreOf(string? name) =>
-        host is ServerHost server ? server.Store : Members.LastOrDefault(member => member.Name == name)?.Store;
+    public WatchableStore? StoreOf(string? name) => host.Servers.LastOrDefault(server => server.Name == name)?.Store;
 
     /// <summary>Waits until the members have a leader, and have published their client URLs.</summary>
     public async Task WaitUntilReadyAsync()
     {
         await WaitForLeaderAsync();
-        while (!Members.All(member => Members.All(member.KnowsToHaveRun)))
+        while (!host.Members.All(member => host.Members.All(member.KnowsToHaveRun)))
         {
             await world.Delay(PollInterval);
         }
@@ -150,18 +127,13 @@ internal sealed class EtcdServers(SimWorld world, IServers host, StoreHistory hi
     public ActiveFault Kill(string member)
     {
         host.Kill(IndexOf(member), isSilent: false);
-        if (host is ServerHost server)
-        {
-            history.Observe(server.Store);
-        }
-
         return new ActiveFault(() => host.Start(IndexOf(member)));
     }
 
     /// <summary>Takes a backup of a single server. The returned action restores it while the server is down.</summary>
     public Action BackUp()
     {
-        var server = host as ServerHost ?? throw Invariant.Unreachable("Only a single server is restored.");
+        var server = host.InMemory ?? throw Invariant.Unreachable("Only a single server is restored.");
         var (backup, compacted) = (new WatchableStore(server.Store.ReadSnapshot().Value), CompactRevision);
         return () =>
         {

@@ -14,23 +14,21 @@ namespace Vigil.Properties.Sequential.Targets;
 internal sealed class ClientTarget(SimWorld world, SequentialCase test, ModelStore model, List<object> usedOptions)
     : Target
 {
-    private readonly ServerHost _server = new(
-        world.Scheduler,
-        world.Network,
-        new WatchableStore(test.ToStoreOptions()),
-        (task, failure) => world.Threw(ServerHost.Name, task, failure),
-        new ServerLimits
+    private readonly SimCluster _server = SimCluster.Start(world, new(), plan => plan with
+    {
+        Store = test.ToStoreOptions(),
+        Limits = new ServerLimits
         {
             TxnOpsMax = test.Limits.TxnOpsMax,
             MaxFragmentBytes = test.FragmentBytes,
             ProgressInterval = TimeSpan.FromMinutes(2),
         },
-        (law, message) => world.Fail(law.Name, message));
+    });
 
     private VigilClient _client = null!;
     private LibraryTarget _calls = null!;
 
-    public override WatchableStore Store => _server.Store;
+    public override WatchableStore Store => _server.Stores.Single();
 
     public override string Prefix => test.HasNamespace ? "namespace/" : "";
 
@@ -72,7 +70,7 @@ internal sealed class ClientTarget(SimWorld world, SequentialCase test, ModelSto
     public override async Task DisconnectAsync()
     {
         await ReaderPauses.YieldAsync(world.Choose("steps before a reset", 20));
-        world.Network.Reset(world.Test.Name, ServerHost.Name);
+        world.Network.Reset(world.Test.Name, ServerNames.Single);
         await world.SettleAsync();
     }
 
@@ -104,7 +102,7 @@ internal sealed class ClientTarget(SimWorld world, SequentialCase test, ModelSto
 
     private VigilClient Connect(VigilClientOptions options)
     {
-        var endpoints = Enumerable.Range(0, 2).Select(_ => world.Network.Connect(world.Test, ServerHost.Name));
+        var endpoints = Enumerable.Range(0, 2).Select(_ => world.Network.Connect(world.Test, ServerNames.Single));
         return new VigilClient([.. endpoints], options, world.Clock, world.Test, world.Test, owned: []);
     }
 }

@@ -11,25 +11,28 @@ namespace Vigil.Sim.Etcd;
 
 /// <summary>One client of an <see cref="IEtcdAdapter"/>, which records its calls for the oracle.</summary>
 internal sealed class AdapterCaller(
-    SimWorld world, MachineProcess process, IEtcdAdapter adapter, HistoryRecorder history, int number)
+    SimWorld world,
+    MachineProcess process,
+    IEtcdAdapter adapter,
+    HistoryRecorder history,
+    int number,
+    ClientScript script) : ScriptRunner(number, script, history, new LeaseBook())
 {
     private const int MaxFinalReads = 120;
     private static readonly KeyRange Range = KeyRange.Prefix(Blob.Utf8("k"));
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
     private static readonly int[] PausesMs = [0, 0, 10, 200, 1000, 3000];
 
-    private readonly Dictionary<int, long> _modRevisions = [];
-    private long _revision = 1;
-    private long _compacted;
-
     /// <summary>Whether the calls are added to the trace, because no server reports them.</summary>
     public bool IsTraced { get; init; }
+
+    private string Site => $"{process.Name}.call{Position}";
 
     /// <summary>Returns the name of a client's machine.</summary>
     public static string NameOf(int number) => $"client-{number}";
 
     /// <summary>Makes the calls. The watches continue afterwards.</summary>
-    public async Task RunAsync(IEnumerable<ScriptStep> steps)
+    public async Task RunAsync()
     {
         if (adapter.Features == AdapterFeatures.None)
         {
@@ -39,15 +42,10 @@ internal sealed class AdapterCaller(
                 1);
         }
 
-        foreach (var (index, step) in steps.Index())
-        {
-            var site = $"{process.Name}.call{index}";
-            await MakeAsync(step, site, value: $"{number}.{index}");
-            await process.Delay(TimeSpan.FromMilliseconds(PausesMs[world.Choose($"{site}.pause", PausesMs.Length)]));
-        }
+        await RunScriptAsync();
 
         // Without this read, an adapter whose calls all fail would pass.
-        for (var attempt = 1; !await ListAsync(revision: 0); attempt++)
+        for (var attempt = 1; !(await CallAsync(new RangeRequest(Range))).IsOk; attempt++)
         {
             if (attempt == MaxFinalReads)
             {
@@ -58,113 +56,82 @@ internal sealed class AdapterCaller(
         }
     }
 
+    /// <summary>Makes the call of a step, or the nearest call that the adapter supports.</summary>
+    public override Task TakeAsync(ScriptStep step) => step switch
+    {
+        PutStep put => base.TakeAsync(put with { PrevKv = put.PrevKv && Has(AdapterFeatures.PrevKv) }),
+        DeleteStep(var key, var count, var prevKv) => base.TakeAsync(
+            new DeleteStep(key, Has(AdapterFeatures.RangeDeletes) ? count : 1, prevKv && Has(AdapterFeatures.PrevKv))),
+
+        // A range delete is the other request that changes several keys in one revision.
+        TxnStep txn when !Has(AdapterFeatures.Transactions) => TakeAsync(
+            txn.Puts is [var only] ? new PutStep(only, PrevKv: true) : new DeleteStep(Key: 0, Count: 3, PrevKv: true)),
+        GetStep get => CallAsync(new RangeRequest(Range) { Revision = ChooseFuture() ?? Requests.Of(get).Revision }),
+        CompactStep compact => base.TakeAsync(compact with { Exact = ChooseFuture() ?? 0 }),
+        WatchStep watch => StartWatch(watch),
+        _ => base.TakeAsync(step),
+    };
+
+    /// <inheritdoc/>
+    protected override Task<Outcome> SendAsync(Operation operation) => operation.Request switch
+    {
+        PutRequest put => SendAsync(ModelMapping.ToApi(put), adapter.PutAsync, ModelMapping.FromApi),
+        DeleteRangeRequest delete => SendAsync(ModelMapping.ToApi(delete), adapter.DeleteAsync, ModelMapping.FromApi),
+        TxnRequest txn => SendAsync(ModelMapping.ToApi(txn), adapter.TxnAsync, ModelMapping.FromApi),
+        RangeRequest range => SendAsync(ModelMapping.ToApi(range), adapter.RangeAsync, ModelMapping.FromApi),
+        var compact => SendAsync(
+            new Api.CompactionRequest { Revision = ((CompactRequest)compact).Revision },
+            adapter.CompactAsync,
+            static response => new CompactResponse(response.Header.Revision)),
+    };
+
+    /// <inheritdoc/>
+    protected override Task ThinkAsync() =>
+        process.Delay(TimeSpan.FromMilliseconds(PausesMs[world.Choose($"{Site}.pause", PausesMs.Length)]));
+
     private bool Has(AdapterFeatures feature) => adapter.Features.HasFlag(feature);
 
-    /// <summary>Makes the call of a step, or the nearest call that the adapter supports.</summary>
-    private async Task MakeAsync(ScriptStep step, string site, string value)
-    {
-        var values = 0;
-        var requests = new StepRequests(new LeaseBook(), () => _revision, _modRevisions, _ => NextValue());
-        switch (step)
-        {
-            case PutStep one:
-                var put = requests.Of(one with { PrevKv = one.PrevKv && Has(AdapterFeatures.PrevKv) });
-                await RecordAsync(put, ModelMapping.ToApi(put), adapter.PutAsync, ModelMapping.FromApi);
-                _modRevisions[one.Key] = _revision;
-                break;
-            case DeleteStep(var key, var count, var prevKv):
-                var delete = StepRequests.Of(new DeleteStep(
-                    key, Has(AdapterFeatures.RangeDeletes) ? count : 1, prevKv && Has(AdapterFeatures.PrevKv)));
-                await RecordAsync(delete, ModelMapping.ToApi(delete), adapter.DeleteAsync, ModelMapping.FromApi);
-                break;
-            case TxnStep one when Has(AdapterFeatures.Transactions):
-                var txn = requests.Of(one);
-                await RecordAsync(txn, ModelMapping.ToApi(txn), adapter.TxnAsync, ModelMapping.FromApi);
-                break;
-            case TxnStep one:
-                // A range delete is the other request that changes several keys in one revision.
-                ScriptStep nearest = one.Puts is [var only]
-                    ? new PutStep(only, PrevKv: true)
-                    : new DeleteStep(Key: 0, Count: 3, PrevKv: true);
-                await MakeAsync(nearest, site, value);
-                break;
-            case GetStep get:
-                await ListAsync(ChooseFuture(site) ?? requests.Of(get).Revision);
-                break;
-            case CompactStep(var back):
-                await CompactAsync(ChooseFuture(site) ?? Math.Max(1, _revision - back));
-                break;
-            case WatchStep watch:
-                var (request, rest) = (RequestOf(watch, site), TimeSpan.FromMilliseconds(watch.RestMs + watch.Pace));
-                _ = process.Spawn("watch", () => WatchAsync(request, rest));
-                break;
-            default:
-                break;
-        }
+    private long? ChooseFuture() =>
+        Has(AdapterFeatures.FutureRevisions) && world.Choose($"{Site}.future", 8) == 1 ? Requests.Newest + 3 : null;
 
-        Blob NextValue() => Blob.Utf8(values++ == 0 ? value : $"{value}.{values}");
-    }
-
-    private long? ChooseFuture(string site) =>
-        Has(AdapterFeatures.FutureRevisions) && world.Choose($"{site}.future", 8) == 1 ? _revision + 3 : null;
-
-    private WatchRequest RequestOf(WatchStep step, string site)
-    {
-        var isOfOneKey = step.Count == 1 && Has(AdapterFeatures.KeyWatches);
-        return new WatchRequest(isOfOneKey ? KeyRange.Of(EdgeCaseKeys.KeyOf(step.Key)) : Range)
-        {
-            StartRevision = step.FromCompacted ? Math.Max(2, _compacted)
-                : step.Back == 0 && Has(AdapterFeatures.WatchFromNow) ? 0
-                : Math.Max(1, _revision - step.Back) + 1,
-            PrevKv = Has(AdapterFeatures.PrevKv) && world.Choose($"{site}.prev-kv", 2) == 1,
-        };
-    }
-
-    private async Task CompactAsync(long revision)
-    {
-        var isDone = await RecordAsync(
-            new CompactRequest(revision),
-            new Api.CompactionRequest { Revision = revision },
-            adapter.CompactAsync,
-            static response => new CompactResponse(response.Header.Revision));
-        _compacted = isDone ? revision : _compacted;
-    }
-
-    private Task<bool> ListAsync(long revision)
-    {
-        var list = new RangeRequest(Range) { Revision = revision };
-        return RecordAsync(list, ModelMapping.ToApi(list), adapter.RangeAsync, ModelMapping.FromApi);
-    }
-
-    /// <returns>Whether the call succeeded.</returns>
-    private async Task<bool> RecordAsync<TRequest, TResponse>(
-        Request request, TRequest message, Func<TRequest, Task<TResponse>> call, Func<TResponse, Response> convert)
+    private async Task<Outcome> SendAsync<TRequest, TResponse>(
+        TRequest message, Func<TRequest, Task<TResponse>> call, Func<TResponse, Response> convert)
         where TRequest : IMessage
         where TResponse : IMessage
     {
-        var operation = history.Invoke(number, request);
         try
         {
             var response = WithHeader(await call(message));
             Log(() => $"{EtcdText.OfRequest("", message)} … {EtcdText.OfResponse(response)}");
-            var result = convert(response);
-            _revision = Math.Max(_revision, result.Revision);
-            history.Return(operation, Outcome.Ok(result));
+            return Outcome.Ok(convert(response));
         }
         catch (RpcException failure)
         {
             Log(() => $"{EtcdText.OfRequest("", message)} … {failure.StatusCode}: {failure.Status.Detail}");
-            history.Return(operation, ModelMapping.OutcomeOf(failure));
+            return ModelMapping.OutcomeOf(failure);
         }
+    }
 
-        return operation.Outcome.IsOk;
+    /// <summary>Starts a watch, which continues beside the script.</summary>
+    private Task StartWatch(WatchStep step)
+    {
+        var isOfOneKey = step.Count == 1 && Has(AdapterFeatures.KeyWatches);
+        var request = new WatchRequest(isOfOneKey ? KeyRange.Of(EdgeCaseKeys.KeyOf(step.Key)) : Range)
+        {
+            StartRevision = step.FromCompacted ? Math.Max(2, Requests.Compacted)
+                : step.Back == 0 && Has(AdapterFeatures.WatchFromNow) ? 0
+                : Math.Max(1, Requests.Newest - step.Back) + 1,
+            PrevKv = Has(AdapterFeatures.PrevKv) && world.Choose($"{Site}.prev-kv", 2) == 1,
+        };
+        _ = process.Spawn("watch", () => WatchAsync(request, TimeSpan.FromMilliseconds(step.RestMs + step.Pace)));
+        return Task.CompletedTask;
     }
 
     /// <param name="request">The watch.</param>
     /// <param name="rest">The time that the consumer takes for each response.</param>
     private async Task WatchAsync(WatchRequest request, TimeSpan rest)
     {
-        var watch = history.StartWatch(number, request);
+        var watch = History.StartWatch(Number, request);
         while (watch.IsLive)
         {
             var last = watch.Items.OfType<WatchEvents>().LastOrDefault()?.Events[^1].Revision
@@ -175,7 +142,7 @@ internal sealed class AdapterCaller(
             }
             catch (WatchCompactedException compacted)
             {
-                history.Compacted(watch, compacted.CompactRevision);
+                History.Compacted(watch, compacted.CompactRevision);
             }
             catch (RpcException failure)
             {
@@ -202,19 +169,19 @@ internal sealed class AdapterCaller(
             Log(() => $"watch {watch.Id}: {EtcdText.OfResponse(response)}");
             if (response.CompactRevision > 0)
             {
-                history.Compacted(watch, response.CompactRevision);
+                History.Compacted(watch, response.CompactRevision);
                 return;
             }
 
             if (start == 0 && watch.Items.Count == 0)
             {
                 world.Check(response.Created, "The first response of a watch from now must set Created.");
-                history.Created(watch, revision);
+                History.Created(watch, revision);
             }
 
             if (response.Events.Count > 0)
             {
-                history.Events(watch, revision, [.. response.Events.Select(ModelMapping.FromApi)]);
+                History.Events(watch, revision, [.. response.Events.Select(ModelMapping.FromApi)]);
                 await (rest > TimeSpan.Zero ? process.Delay(rest) : Task.CompletedTask);
             }
         }

@@ -41,7 +41,7 @@ internal sealed class Execution
     private readonly SimNetwork _network;
     private readonly HistoryRecorder _history;
     private readonly SimProcess _driver;
-    private readonly IServers _servers;
+    private readonly SimCluster _servers;
     private readonly FaultInjector _faults;
     private readonly List<SimClient> _clients = [];
     private readonly LeaseBook _leases = new();
@@ -67,7 +67,7 @@ internal sealed class Execution
         };
         if (workload.Faults.Any(fault => fault.Kind == FaultKind.HostilePeer))
         {
-            _network.Tap = new Wiretap(_network, "/vigil.peerpb.");
+            _network.Tap = new Wiretap(_network, SimCluster.PeerMethods);
         }
 
         _driver = world.Test;
@@ -76,7 +76,12 @@ internal sealed class Execution
         {
             OnRecorded = log is null ? null : log.Recorded,
         };
-        _servers = ServerFactory.Start(world, workload, mutants, _history, Failed, Fail);
+        _servers = SimCluster.Start(_scheduler, _network, ClusterPlan.Of(workload.World, mutants, Failed, Fail) with
+        {
+            MayLackMemory = workload.Faults.Any(static fault => fault.Kind == FaultKind.LowMemory),
+            OnNote = _history.Note,
+            NewCompaction = RecordedCompactionPolicy.FactoryFor(workload.World, _history, Fail),
+        });
         for (var i = 0; i < workload.Clients.Count; i++)
         {
             _clients.Add(NewClient(i, workload.Clients[i]));
@@ -96,15 +101,17 @@ internal sealed class Execution
             _scheduler.OnStep += new EvictionNotes(_servers, _history).AfterStep;
         }
 
-        if (_servers is ClusterHost cluster && !workload.World.HasOlderMember)
+        if (_servers.HasMembers && !workload.World.HasOlderMember)
         {
-            _scheduler.OnStep += new LeaseTimeCheck(cluster, _history, _scheduler, Fail).AfterStep;
+            _scheduler.OnStep += new LeaseTimeCheck(_servers, _history, _scheduler, Fail).AfterStep;
         }
 
         if (log is not null)
         {
             _watchers = WatcherTrace.Of(log);
-            _scheduler.OnStep += _ => ObserveStores(_watchers);
+
+            // A server has a new store after a restart.
+            _scheduler.OnStep += _ => _servers.Servers.ToList().ForEach(one => _watchers.Observe(one.Name, one.Store));
         }
     }
 
@@ -170,21 +177,6 @@ internal sealed class Execution
         }
     }
 
-    /// <summary>Called after each step, because a server has a new store after a restart.</summary>
-    private void ObserveStores(WatcherTrace watchers)
-    {
-        if (_servers is not ClusterHost cluster)
-        {
-            watchers.Observe(ServerHost.Name, _servers.Stores.Single());
-            return;
-        }
-
-        foreach (var member in cluster.Members)
-        {
-            watchers.Observe(member.Name, member.Store);
-        }
-    }
-
     private ExecutionReport Judge()
     {
         var history = _history.Finish(_finalRevision, _hasConverged);
@@ -196,7 +188,7 @@ internal sealed class Execution
         coverage.Add(_faults.Reached);
         coverage.Reach(CoveragePoint.AlarmDisarmed, _servers.Alarms.Disarmed);
         BatchSizeCheck.Check(history, _workload.World, Fail);
-        CoverageFinder.Reach(coverage, _servers as ClusterHost);
+        CoverageFinder.Reach(coverage, _servers);
         coverage.Reach(CoveragePoint.ClockDrift, _workload.World.ServerDrift != _workload.World.ClientDrift ? 1 : 0);
         foreach (var stats in _servers.Stores.Select(store => store.ReadStats()))
         {
@@ -258,7 +250,7 @@ internal sealed class Execution
         await _faults.RunBesideAsync("nemesis", () => WithinAsync(
             SpawnAll("script", client => client.RunScriptAsync()), _times.Script, "the clients' scripts"));
         _busy = _scheduler.Now;
-        var installs = (_servers as ClusterHost)?.Members.Sum(static one => one.Counts.SnapshotsInstalled) ?? 0;
+        var installs = _servers.Members.Sum(static one => one.Counts.SnapshotsInstalled);
         ShortFaultCheck.Check(_workload, _history.Finish(null, converged: false), installs, _failures.Add);
         await Task.Delay(_times.Quiet, _driver.Clock);
         if (_workload.World.FreezesWhenQuiet)
@@ -272,16 +264,16 @@ internal sealed class Execution
     private async Task ConvergeAsync()
     {
         _network.Heal();
-        (_servers as ClusterHost)?.StartAll();
+        _servers.StartAll();
         foreach (var client in _clients)
         {
-            client.Hurry(wakes: _servers is ClusterHost);
+            client.Hurry(wakes: _servers.HasMembers);
         }
 
         // Messages that were stuck in the network may still change the store, so the newest revision is read after
         // them.
         await RestAsync(PhaseTimes.CalmWithClients);
-        await MemberOperator.PromoteRemainingAsync(_servers, _network, _driver, Fail);
+        await new MemberOperator(_servers, _network, _driver).PromoteRemainingAsync(Fail);
         await LoseAsync();
         await ProbeAsync();
         var reader = NewClient(_clients.Count, new ClientScript([]));
@@ -289,7 +281,7 @@ internal sealed class Execution
             reader.Process.Spawn("read newest", () => ReadNewestAsync(reader)),
             _times.Healing,
             "a read after healing");
-        if (_servers is ServerHost)
+        if (!_servers.HasMembers)
         {
             // The wait was longer than three progress notification intervals. In a cluster it is shorter than one.
             _clients.ForEach(client => client.CheckNotified(_finalRevision ?? 0));
@@ -305,15 +297,15 @@ internal sealed class Execution
     /// </summary>
     private async Task LoseAsync()
     {
-        if (_workload.World.Loss == MemberLoss.None || _servers is not ClusterHost cluster)
+        if (_workload.World.Loss == MemberLoss.None || !_servers.HasMembers)
         {
             return;
         }
 
-        var victim = cluster.Members[_workload.World.LosesLeader ? cluster.Resolve(-1) : cluster.Names.Count - 1];
-        var operators = new MemberOperator(cluster, _network, _driver);
+        var victim = _servers.Members[_workload.World.LosesLeader ? _servers.Resolve(-1) : _servers.Names.Count - 1];
+        var operators = new MemberOperator(_servers, _network, _driver);
         var loss = new Availability(
-            cluster, operators, _network, _history, _scheduler, _driver, _workload.World, Fail);
+            _servers, operators, _network, _history, _scheduler, _driver, _workload.World, Fail);
         if (loss.MayLose(victim))
         {
             var begin = _scheduler.Now;
@@ -323,7 +315,7 @@ internal sealed class Execution
             if (_workload.World.Mistake != OperatorMistake.None)
             {
                 await operators.RemoveUnstartedAsync(Fail);
-                await MemberOperator.PromoteRemainingAsync(cluster, _network, _driver, Fail);
+                await operators.PromoteRemainingAsync(Fail);
             }
         }
     }
@@ -350,14 +342,14 @@ internal sealed class Execution
     /// <param name="calm">
     /// How long a cluster must have been idle. A single server just waits for the healing time.
     /// </param>
-    private Task RestAsync(TimeSpan calm) => _servers is ClusterHost cluster
-        ? new IdleWait(cluster, _network, _driver.Clock).WaitAsync(calm, _times.Healing)
+    private Task RestAsync(TimeSpan calm) => _servers.HasMembers
+        ? new IdleWait(_servers, _network, _driver.Clock).WaitAsync(calm, _times.Healing)
         : Task.Delay(_times.Healing, _driver.Clock);
 
     private async Task ReadNewestAsync(SimClient reader)
     {
         // After a cluster was forced, more of a client's endpoints may be gone than a call has attempts.
-        var gone = (_servers as ClusterHost)?.Founders.Count(static founder => founder.HasRetired) ?? 0;
+        var gone = _servers.Founders.Count(static founder => founder.HasRetired);
         var isOutnumbered = gone >= Maker.OptionsOf(_clients.Count).AttemptsMax;
         var answer = await reader.ReadNewestAsync() ?? (isOutnumbered ? await reader.ReadNewestAsync() : null);
         if (answer is not { } newest)
@@ -383,14 +375,14 @@ internal sealed class Execution
     {
         await WithinAsync(
             SpawnAll("stop", client => client.StopWatchesAsync()), _times.Healing, "the end of the watches");
-        (_servers as ServerHost)?.Stop();
+        _servers.InMemory?.Stop();
         await RestAsync(PhaseTimes.CalmAlone);
         var checks = new FinalChecks(_workload.World, _servers, _history, _driver, Fail);
         await checks.CheckStoresAsync();
-        if (_servers is ClusterHost cluster)
+        if (_servers.HasMembers)
         {
             await checks.CheckAndStopAsync(
-                cluster, member => WithinAsync(member.StopAsync(), _times.Healing, $"the stop of {member.Name}"));
+                member => WithinAsync(member.StopAsync(), _times.Healing, $"the stop of {member.Name}"));
 
             // The connections are closed by now; this gives the other ends time to notice.
             await Task.Delay(_times.Healing, _driver.Clock);

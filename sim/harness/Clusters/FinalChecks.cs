@@ -17,7 +17,7 @@ namespace Vigil.Sim.Harness.Clusters;
 /// <param name="driver">The process that runs the checks.</param>
 /// <param name="fail">Reports a violation.</param>
 internal sealed class FinalChecks(
-    WorldOptions world, IServers servers, HistoryRecorder history, SimProcess driver, Action<Law, string> fail)
+    WorldOptions world, SimCluster servers, HistoryRecorder history, SimProcess driver, Action<Law, string> fail)
 {
     private static readonly PropertyInfo[] Statistics = typeof(StoreStats).GetProperties();
 
@@ -36,19 +36,19 @@ internal sealed class FinalChecks(
 
         foreach (var store in servers.Stores)
         {
-            MemoryCheck.Check(store, hasRested: servers is ServerHost { WasKilled: false }, fail);
+            MemoryCheck.Check(store, hasRested: servers.InMemory is { WasKilled: false }, fail);
         }
     }
 
     /// <summary>Checks that the members agree. Then stops each member and checks its data directory.</summary>
-    public async Task CheckAndStopAsync(ClusterHost cluster, Func<MemberHost, Task> stop)
+    public async Task CheckAndStopAsync(Func<MemberHost, Task> stop)
     {
-        await RecordedCompactionPolicy.CheckRestAsync(world, cluster, driver.Clock, fail);
+        await RecordedCompactionPolicy.CheckRestAsync(world, servers, driver.Clock, fail);
         var compacts = world is not { KeepsMs: 0, KeepsRevisions: 0 };
-        AgreementCheck.Check(cluster, compacts, fail);
-        LeakCheck.CheckMembers(cluster, compacts || world.Tuning.HasFlag(Tuning.CorruptCheck), fail);
-        await DirectoryCheck.CheckSpaceAsync(cluster, driver.Clock, fail);
-        foreach (var member in cluster.Members.Where(static member => member.IsRunning))
+        AgreementCheck.Check(servers, compacts, fail);
+        LeakCheck.CheckMembers(servers, compacts || world.Tuning.HasFlag(Tuning.CorruptCheck), fail);
+        await DirectoryCheck.CheckSpaceAsync(servers, driver.Clock, fail);
+        foreach (var member in servers.Members.Where(static member => member.IsRunning))
         {
             await stop(member);
             await DirectoryCheck.NoteSnapshotAsync(member, driver, history);

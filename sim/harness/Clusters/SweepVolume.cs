@@ -19,15 +19,11 @@ internal readonly record struct SweepVolume(TimeSpan Busy, long Acknowledged, lo
     /// <param name="history">What the clients saw.</param>
     /// <param name="servers">The servers.</param>
     /// <param name="busy">See <see cref="Busy"/>.</param>
-    public static SweepVolume Of(ExecutionHistory history, IServers servers, TimeSpan busy)
-    {
-        var cluster = servers as ClusterHost;
-        return new SweepVolume(
-            busy,
-            history.Operations.Count(operation => operation is { IsOfClient: true, Outcome.IsOk: true }),
-            Math.Min(MaxTerms, cluster?.Members.Max(member => member.Node?.Status.Term) ?? 0),
-            cluster?.Members.Sum(member => member.Disk.BytesSynced) ?? 0);
-    }
+    public static SweepVolume Of(ExecutionHistory history, SimCluster servers, TimeSpan busy) => new(
+        busy,
+        history.Operations.Count(operation => operation is { IsOfClient: true, Outcome.IsOk: true }),
+        Math.Min(MaxTerms, servers.Members.Max(member => member.Node?.Status.Term) ?? 0),
+        servers.Members.Sum(member => member.Disk.BytesSynced));
 
     /// <summary>Adds two amounts.</summary>
     public SweepVolume Plus(SweepVolume other) => new(

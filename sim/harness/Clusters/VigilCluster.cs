@@ -24,9 +24,6 @@ internal sealed class VigilCluster
     /// <summary>The limits of a search: an execution has many steps.</summary>
     public static readonly SimulationOptions Options = new() { StepsMax = 400_000 };
 
-    /// <summary>The beginning of the names of the methods that members call on each other.</summary>
-    private const string PeerMethods = "/vigil.peerpb.";
-
     /// <summary>Much longer than all work takes, including faults.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(20);
 
@@ -41,7 +38,7 @@ internal sealed class VigilCluster
     private readonly SimWorld _world;
     private readonly WorkloadRandom _draw;
     private readonly FaultOptions _faults;
-    private readonly ClusterHost _host;
+    private readonly SimCluster _host;
 
     private VigilCluster(SimWorld world, bool drifts, Func<ClusterPlan, ClusterPlan>? adapt)
     {
@@ -53,10 +50,8 @@ internal sealed class VigilCluster
         var scope = WorkloadProfile.OfCluster(1, 3, 3, 3).With(Feature.KnowsOneMember, 0) with { Faults = _faults };
         var options = WorkloadGenerator.DrawWorld(_draw, scope) with { UsesGateway = _draw.Chance("gateway", 15) };
         SlowestSync = TimeSpan.FromMilliseconds(options.MemberSyncsMs.DefaultIfEmpty().Max());
-        var plan = DrawPlan(options) with { LeaseIds = new DistinctLeaseIds() };
         world.Network.Options = world.Network.Options with { WindowBytes = options.WindowBytes };
-        world.OmitFromTrace(PeerMethods);
-        _host = new ClusterHost(world.Scheduler, world.Network, options, adapt?.Invoke(plan) ?? plan);
+        _host = SimCluster.Start(world, options, plan => adapt is null ? DrawPlan(plan) : adapt(DrawPlan(plan)));
     }
 
     /// <summary>Whether this execution has no faults, so that every call must succeed soon.</summary>
@@ -72,7 +67,7 @@ internal sealed class VigilCluster
     public IReadOnlyList<string> Names => _host.Names;
 
     /// <summary>The members.</summary>
-    public IServers Servers => _host;
+    public SimCluster Servers => _host;
 
     /// <summary>The stores of the members that are running.</summary>
     public IEnumerable<WatchableStore> Stores => _host.Stores;
@@ -109,7 +104,7 @@ internal sealed class VigilCluster
         steps.AddRange(_faults.DrawAtPoints(_draw, Feature.Points.DensePercent, count, Names.Count, request: null));
         if (steps.Exists(static step => step.Kind == FaultKind.HostilePeer))
         {
-            _world.Network.Tap = new Wiretap(_world.Network, PeerMethods);
+            _world.Network.Tap = new Wiretap(_world.Network, SimCluster.PeerMethods);
         }
 
         var history = new HistoryRecorder(_world.Clock) { OnFault = what => _world.Log("test", $"FAULT {what}") };
@@ -168,9 +163,9 @@ internal sealed class VigilCluster
     }
 
     /// <summary>Some members compare their data, and some have limits that a few clients reach.</summary>
-    private ClusterPlan DrawPlan(WorldOptions options)
+    private ClusterPlan DrawPlan(ClusterPlan plan)
     {
-        var plan = ClusterPlan.Of(options, default, (task, failure) => _world.Threw("a member", task, failure), Fail);
+        plan = plan with { LeaseIds = new DistinctLeaseIds() };
         var node = _draw.Chance("compares", 25)
             ? plan.Node with { CorruptCheckInterval = TimeSpan.FromSeconds(17) }
             : plan.Node;

@@ -48,7 +48,7 @@ internal sealed class UserTest
     private readonly SimWorld _world;
     private readonly WorkloadRandom _draw;
     private readonly SchemaRandom _schema;
-    private readonly ClusterHost _cluster;
+    private readonly SimCluster _cluster;
     private readonly ModeledUsers _model = new();
     private readonly List<Caller> _callers = [new("", null, null), new("", "token", "made.up")];
     private readonly Dictionary<string, AsyncDuplexStreamingCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse>>
@@ -71,9 +71,9 @@ internal sealed class UserTest
             3 => TestCredentials.Ed25519(Ttl),
             _ => null,
         };
-        var plan = ClusterPlan.Of(options, default, (task, failure) => world.Threw("the server", task, failure), Fail);
-        var auth = plan.Auth with
+        var auth = new AuthOptions
         {
+            BcryptCost = 4,
             TokenTtl = Ttl,
             JwtKeys = keys,
             CommonNameOf = static call => call.RequestHeaders.GetValue(Certificate) is { } name
@@ -83,7 +83,7 @@ internal sealed class UserTest
         _signsTokens = keys is not null;
         _callers.AddRange(Names.Select(static name => new Caller(name, Certificate, Uri.EscapeDataString(name))));
         world.Network.Options = new LinkOptions { LatencyMin = TimeSpan.Zero, Latencies = 1 };
-        _cluster = new ClusterHost(world.Scheduler, world.Network, options, plan with { Auth = auth, HasUsers = true });
+        _cluster = SimCluster.Start(world, options, plan => plan with { Auth = auth, HasUsers = true });
         _server = world.Network.Connect(world.Test, _cluster.Names[0]);
     }
 

@@ -2,7 +2,6 @@ using System.Text.Json;
 using Vigil.Client;
 using Vigil.Core;
 using Vigil.Embedded;
-using Vigil.Server;
 using Vigil.Server.Mapping;
 using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.Oracle;
@@ -33,13 +32,7 @@ internal sealed class RemoteStoreTest
     /// <summary>Runs one execution.</summary>
     public static async Task RunAsync(SimWorld world)
     {
-        var server = new ServerHost(
-            world.Scheduler,
-            world.Network,
-            new WatchableStore(),
-            (task, failure) => world.Threw("the server", task, failure),
-            new ServerLimits(),
-            (law, message) => world.Fail(law.Name, message));
+        var server = SimCluster.Start(world, new(), static plan => plan with { Store = new(), Limits = new() });
         var app = world.Test;
         var options = new VigilClientOptions
         {

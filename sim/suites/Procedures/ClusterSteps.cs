@@ -30,19 +30,8 @@ internal static class ClusterSteps
     /// <inheritdoc cref="StartAsync" path="/param"/>
     public static ModeledCluster Create(SimWorld world, WorldOptions options, Func<ClusterPlan, ClusterPlan>? adapt)
     {
-        var plan = ClusterPlan.Of(
-            options,
-            default,
-            (task, failure) => world.Threw("a member", task, failure),
-            (law, message) => world.Fail(law.Name, message));
-
-        // Each scenario checks the alarms that it expects.
-        plan = plan with { OnNote = world.Log, Alarms = new AlarmTracker(static (_, _) => { }) };
-        plan = adapt?.Invoke(plan) ?? plan;
         world.Network.Options = new LinkOptions { WindowBytes = options.WindowBytes };
-        world.OmitFromTrace("/vigil.peerpb.");
-        var host = new ClusterHost(world.Scheduler, world.Network, options, plan);
-        return new ModeledCluster(world, new WorkloadRandom(world.Scheduler.Choices), host, plan.Node);
+        return new ModeledCluster(world, new WorkloadRandom(world.Scheduler.Choices), options, adapt);
     }
 
     extension(ModeledMember member)

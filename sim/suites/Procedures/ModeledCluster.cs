@@ -25,12 +25,24 @@ internal sealed class ModeledCluster
 
     private readonly Dictionary<string, CallInvoker> _connections = [];
 
-    public ModeledCluster(SimWorld world, WorkloadRandom draw, ClusterHost host, NodeOptions options)
+    /// <summary>Starts the members.</summary>
+    /// <param name="world">The world of the execution.</param>
+    /// <param name="draw">Makes the choices of the test.</param>
+    /// <param name="options">The number of members and their settings.</param>
+    /// <param name="adapt">Changes the members' configuration; null to keep it.</param>
+    public ModeledCluster(
+        SimWorld world, WorkloadRandom draw, WorldOptions options, Func<ClusterPlan, ClusterPlan>? adapt)
     {
-        (World, Draw, Host, Options) = (world, draw, host, options);
+        (World, Draw) = (world, draw);
+        Host = SimCluster.Start(world, options, plan =>
+        {
+            // The tracker knows nothing of disks. Each test checks the alarms that it expects.
+            plan = plan with { OnNote = world.Log, Alarms = new AlarmTracker(static (_, _) => { }) };
+            return adapt?.Invoke(plan) ?? plan;
+        });
         Members =
         [
-            .. host.Members.Select(static one =>
+            .. Host.Members.Select(static one =>
                 new ModeledMember(one.Identity.MemberId, one.Name, one.Identity.PeerUrls) { Host = one }),
         ];
         world.Scheduler.OnStep += NoteElection;
@@ -40,9 +52,9 @@ internal sealed class ModeledCluster
 
     public WorkloadRandom Draw { get; }
 
-    public ClusterHost Host { get; }
+    public SimCluster Host { get; }
 
-    public NodeOptions Options { get; }
+    public NodeOptions Options => Host.Plan.Node;
 
     /// <summary>The members that were added and not removed.</summary>
     public List<ModeledMember> Members { get; }

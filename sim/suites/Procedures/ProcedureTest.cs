@@ -3,7 +3,6 @@ using Vigil.Api;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters.Invariants;
-using Vigil.Sim.Harness.Clusters.Servers;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Harness.Workloads.Faults;
 using Vigil.Sim.Testing;
@@ -44,8 +43,9 @@ internal sealed class ProcedureTest
             Tuning = (Tuning)_draw.Below("tuning", (int)Tuning.FewMessages),
         };
         var hasAlarms = _draw.Chance("watches disks", 30);
-        var plan = ClusterPlan.Of(options, default, Threw, (law, what) => world.Fail(law.Name, what));
-        plan = plan with
+        world.Network.Options =
+            new LinkOptions { LatencyMin = TimeSpan.Zero, Latencies = 1, WindowBytes = options.WindowBytes };
+        _cluster = new(world, _draw, options, plan => plan with
         {
             Node = plan.Node with
             {
@@ -55,16 +55,9 @@ internal sealed class ProcedureTest
             Limits = plan.Limits with { MemoryBudgetBytes = _draw.Below("memory budget", 2) * (1L << 30) },
             VersionOf = name => _cluster?.Members.Find(one => one.Name == name)?.Version ?? Server.Versions.Known,
             ReadDisk = hasAlarms ? name => _alarms?.ReadDisk(name) ?? default : null,
-            OnNote = world.Log,
             Rot = (name, log) => _disasters?.Read(name, log) ?? log,
-
-            // It knows nothing of disks. The model here has all that it has.
-            Alarms = new AlarmTracker(static (_, _) => { }),
-        };
-        world.Network.Options =
-            new LinkOptions { LatencyMin = TimeSpan.Zero, Latencies = 1, WindowBytes = options.WindowBytes };
-        world.OmitFromTrace("/vigil.peerpb.");
-        _cluster = new(world, _draw, new ClusterHost(world.Scheduler, world.Network, options, plan), plan.Node);
+            OnFailure = Threw,
+        });
         (_content, _leases, _members, _disasters) = (new(_cluster), new(_cluster), new(_cluster), new(_cluster));
         (_outages, _alarms) = (new(_cluster, _leases), hasAlarms ? new(_cluster) : null);
 

@@ -1,8 +1,7 @@
 using Vigil.Client;
 using Vigil.Client.Concurrency;
 using Vigil.Core;
-using Vigil.Server;
-using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Seams;
 using Vigil.Sim.Harness.Clusters.Servers;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Testing;
@@ -42,7 +41,6 @@ internal sealed class FreshnessTest
         _world = world;
         _random = new WorkloadRandom(world.Scheduler.Choices);
         _hasNamespace = _random.Chance("namespace", 50);
-        world.OmitFromTrace("/vigil.peerpb.");
     }
 
     /// <summary>Runs one execution with any of the faults.</summary>
@@ -109,9 +107,10 @@ internal sealed class FreshnessTest
         // cluster ID, so the same applies to it.
         var keepsClusterId = _random.Chance("keeps cluster ID", 40);
         var overtakes = !keepsClusterId && _random.Chance("overtakes", 50);
-        var server = StartServer(new WatchableStore(), ServerHost.Identity);
-        var writer = Connect(server.Names, new VigilClientOptions());
-        var reader = Connect(server.Names, GenerateOptions());
+        var cluster = SimCluster.Start(_world, new(), static plan => plan with { Store = new(), Limits = new() });
+        var server = cluster.InMemory ?? throw Invariant.Unreachable("The default options have no members.");
+        var writer = Connect([server.Name], new VigilClientOptions());
+        var reader = Connect([server.Name], GenerateOptions());
         await PrepareConsumersAsync(reader, writer, overtakes ? ConsumerKind.Committer : ConsumerKind.SavedWatch);
         var hasBackup = _random.Chance("has backup", 50);
         var store = hasBackup ? new WatchableStore(server.Store.ReadSnapshot().Value) : new WatchableStore();
@@ -123,10 +122,11 @@ internal sealed class FreshnessTest
             .ToList();
 
         _world.Note($"the store goes from revision {server.Store.CurrentRevision} to {store.CurrentRevision}");
-        server.Kill(member: 0, isSilent: false);
+        server.Kill(isSilent: false);
         await _world.Delay((1 + _random.Below("downtime", 3)) * Second);
-        var clusterId = ServerHost.Identity.ClusterId + (keepsClusterId ? 0UL : 1UL);
-        StartServer(store, ServerHost.Identity with { ClusterId = clusterId });
+        server.Identity = server.Identity with { ClusterId = server.Identity.ClusterId + (keepsClusterId ? 0UL : 1UL) };
+        server.Restore(store);
+        server.Start();
         await _world.Delay(_random.Chance("changes late", 30) ? 5 * Second : TimeSpan.Zero);
         await ChangeAsync(writer);
         await WriteOtherKeysAsync(writer, overtakes ? 3 * ManyWrites : 0);
@@ -243,11 +243,10 @@ internal sealed class FreshnessTest
     }
 
     /// <summary>Starts three members, and selects the leader or a follower.</summary>
-    private async Task<(ClusterHost Cluster, string Member, string[] Others)> StartClusterAsync()
+    private async Task<(SimCluster Cluster, string Member, string[] Others)> StartClusterAsync()
     {
         var options = new WorldOptions { Members = 3 };
-        var plan = ClusterPlan.Of(options, default, OnServerFailure, OnViolation) with { LeaseIds = new() };
-        var cluster = new ClusterHost(_world.Scheduler, _world.Network, options, plan);
+        var cluster = SimCluster.Start(_world, options, static plan => plan with { LeaseIds = new() });
         await WaitForLeaderAsync(cluster.Members);
         var distanceFromLeader = _random.Below("is follower", 2);
         var member = cluster.Names[(cluster.Resolve(member: -1) + distanceFromLeader) % options.Members];
@@ -256,7 +255,7 @@ internal sealed class FreshnessTest
 
     /// <summary>Blocks a member's peer traffic in one or both directions, and waits for the others' leader.</summary>
     /// <returns>False if the member can still receive a leader's heartbeats.</returns>
-    private async Task<bool> IsolateAsync(ClusterHost cluster, string member)
+    private async Task<bool> IsolateAsync(SimCluster cluster, string member)
     {
         var others = cluster.Members.Where(other => other.Name != member).ToList();
         var (inbound, outbound) = _random.OneOf("blocked", [(true, true), (true, false), (false, true)]);
@@ -275,9 +274,6 @@ internal sealed class FreshnessTest
         () => members.Any(leader => members.All(member => member.Node?.Status.Leader == leader.Identity.MemberId)),
         static () => "the majority has no leader");
 
-    private ServerHost StartServer(WatchableStore store, ServerIdentity identity) => new(
-        _world.Scheduler, _world.Network, store, OnServerFailure, new ServerLimits(), OnViolation, identity: identity);
-
     private VigilClientOptions GenerateOptions() => new()
     {
         MergeWatches = _random.Chance("merges", 50),
@@ -291,8 +287,4 @@ internal sealed class FreshnessTest
         var client = new VigilClient([.. connections], options, process.Clock, process, process);
         return _hasNamespace ? client.WithNamespace(RecipeWorker.Namespace) : client;
     }
-
-    private void OnServerFailure(string task, Exception failure) => _world.Threw("a server", task, failure);
-
-    private void OnViolation(Law law, string message) => _world.Fail(law.Name, message);
 }

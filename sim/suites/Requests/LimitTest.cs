@@ -25,7 +25,7 @@ internal sealed class LimitTest
 
     private readonly SimWorld _world;
     private readonly WorkloadRandom _draw;
-    private readonly ClusterHost _cluster;
+    private readonly SimCluster _cluster;
     private readonly KV.KVClient _kv;
     private readonly Watch.WatchClient _watch;
     private readonly Limit[] _limits;
@@ -34,8 +34,7 @@ internal sealed class LimitTest
     {
         (_world, _draw) = (world, new WorkloadRandom(world.Scheduler.Choices));
         var options = new WorldOptions { Members = 1, MemberSyncsMs = [5], SnapshotAfterBytes = 9000, IsSmall = true };
-        var plan = ClusterPlan.Of(options, default, (task, failure) => world.Threw("the server", task, failure), Fail);
-        var limits = plan.Limits with
+        var limits = options.ToServerLimits() with
         {
             RequestBytesMax = 40_000 + _draw.Below("request bytes", 3),
             ValueBytesMax = 35_000 + _draw.Below("value bytes", 3),
@@ -45,9 +44,11 @@ internal sealed class LimitTest
             WatchesPerStreamMax = 1 + _draw.Below("watches", 3),
             UnreadAnswersMax = 5 + _draw.Below("unread", 3),
         };
-        plan = plan with { Limits = limits, Store = plan.Store with { AnswerBytesMax = AnswerBytes } };
         world.Network.Options = new LinkOptions { LatencyMin = TimeSpan.Zero, Latencies = 1, WindowBytes = 1 };
-        _cluster = new ClusterHost(world.Scheduler, world.Network, options, plan);
+        _cluster = SimCluster.Start(
+            world,
+            options,
+            plan => plan with { Limits = limits, Store = plan.Store with { AnswerBytesMax = AnswerBytes } });
         var server = world.Network.Connect(world.Test, _cluster.Names[0]);
         (_kv, _watch) = (new(server), new(server));
         var (tooLarge, tooMany) = (EtcdErrors.RequestTooLarge.Message, EtcdErrors.RequestTooManyRequests.Message);

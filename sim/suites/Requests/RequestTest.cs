@@ -48,7 +48,7 @@ internal sealed class RequestTest
 
     private readonly SimWorld _world;
     private readonly WorkloadRandom _draw;
-    private readonly IServers _servers;
+    private readonly SimCluster _servers;
     private readonly CallInvoker _server;
     private readonly StoreRunner _runner;
     private readonly ModeledStore _store;
@@ -73,16 +73,7 @@ internal sealed class RequestTest
         };
         world.Network.Options =
             new LinkOptions { LatencyMin = TimeSpan.Zero, Latencies = 1, WindowBytes = options.WindowBytes };
-        _servers = options.Members == 0
-            ? new ServerHost(
-                world.Scheduler,
-                world.Network,
-                new WatchableStore(options.ToStoreOptions()),
-                Threw,
-                options.ToServerLimits(),
-                Fail,
-                usesGateway: options.UsesGateway)
-            : new ClusterHost(world.Scheduler, world.Network, options, ClusterPlan.Of(options, default, Threw, Fail));
+        _servers = SimCluster.Start(world, options);
         _server = world.Network.Connect(world.Test, _servers.Names[0]);
         var prefix = _draw.Chance("namespace", 20) ? "n/" : "";
         var client = LibraryRequests.Connect(world, _draw, _server, prefix);
@@ -131,7 +122,7 @@ internal sealed class RequestTest
         var (library, ticks) = (_draw.OneOf("library", Percents), _draw.OneOf("ticks", Percents) / 4);
         foreach (var _ in _world.Repeat("request", _draw.OneOf("requests", Lengths)))
         {
-            if (_servers is ClusterHost && _draw.Chance("waits", ticks))
+            if (_servers.HasMembers && _draw.Chance("waits", ticks))
             {
                 // Members save snapshots and delete files at their ticks.
                 await RevokeAsync(within: 5 * ClusterPlan.Tick);
@@ -144,9 +135,9 @@ internal sealed class RequestTest
 
         await _runner.CheckContentsAsync();
         await CloseAsync();
-        if (_servers is ClusterHost cluster)
+        if (_servers.HasMembers)
         {
-            await CheckCostsAsync(cluster);
+            await CheckCostsAsync(_servers);
         }
 
         foreach (var _ in _world.Repeat("call", _draw.Chance("other services", 15) ? 30 : 0))
@@ -256,7 +247,7 @@ internal sealed class RequestTest
             return;
         }
 
-        if (_servers is ClusterHost { Members: [var member] } && _draw.Chance("reads fail", 30))
+        if (_servers.Members is [var member] && _draw.Chance("reads fail", 30))
         {
             await FailReadsAsync(member);
         }
@@ -288,8 +279,8 @@ internal sealed class RequestTest
     private Task StartAsync()
     {
         _starts++;
-        return _servers is ClusterHost cluster
-            ? new IdleWait(cluster, _world.Network, _world.Clock, int.MaxValue).WaitAsync(Moment, Long)
+        return _servers.HasMembers
+            ? new IdleWait(_servers, _world.Network, _world.Clock, int.MaxValue).WaitAsync(Moment, Long)
             : _world.Delay(Moment);
     }
 
@@ -309,7 +300,7 @@ internal sealed class RequestTest
     }
 
     /// <summary>Checks what the requests have cost, which must hold for a long execution as for a short one.</summary>
-    private async Task CheckCostsAsync(ClusterHost cluster)
+    private async Task CheckCostsAsync(SimCluster cluster)
     {
         await RevokeAsync(within: 5 * Long);
 
@@ -356,8 +347,6 @@ internal sealed class RequestTest
             Fail(Law.Compatible, $"a malformed request for {method.Name} ended with {end?.Status}");
         }
     }
-
-    private void Threw(string task, Exception failure) => _world.Threw("the server", task, failure);
 
     private void Fail(Law law, string what) => _world.Fail(law.Name, what);
 }

@@ -28,11 +28,11 @@ internal sealed class ClusterStage
             (_, failure) => Failures.Add(failure),
             (law, text) => Failures.Add(new InvalidOperationException($"{law}: {text}")));
         _network = new SimNetwork(_scheduler, new LinkOptions());
-        Cluster = new ClusterHost(_scheduler, _network, world, change?.Invoke(plan) ?? plan);
+        Cluster = SimCluster.Start(_scheduler, _network, change?.Invoke(plan) ?? plan);
         _test = _scheduler.NewProcess("test");
     }
 
-    public ClusterHost Cluster { get; }
+    public SimCluster Cluster { get; }
 
     /// <summary>What ended a member or broke a law. A test that expects a failure removes it.</summary>
     public List<Exception> Failures { get; } = [];

@@ -51,7 +51,7 @@ public sealed class CorruptionTests
 
         private readonly Scheduler _scheduler;
         private readonly ChoiceStream _choices;
-        private readonly ClusterHost _cluster;
+        private readonly SimCluster _cluster;
         private readonly SimProcess _driver;
         private string? _broken;
 
@@ -81,7 +81,7 @@ public sealed class CorruptionTests
 
             // Messages take time, so that compactions overtake requests for hashes.
             var network = new SimNetwork(_scheduler, new LinkOptions { Latencies = 16 });
-            _cluster = new ClusterHost(_scheduler, network, world, plan);
+            _cluster = SimCluster.Start(_scheduler, network, plan);
             _driver = _scheduler.NewProcess("driver");
         }
 

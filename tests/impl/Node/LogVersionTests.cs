@@ -33,10 +33,9 @@ public sealed class LogVersionTests
             default,
             (_, failure) => _failures.Add(failure),
             (law, what) => _failures.Add(new InvalidOperationException($"{law.Name}: {what}")));
-        var cluster = new ClusterHost(
+        var cluster = SimCluster.Start(
             _scheduler,
             new SimNetwork(_scheduler, new LinkOptions()),
-            world,
             plan with { VersionOf = name => _builds.GetValueOrDefault(name, Older) });
         var test = _scheduler.NewProcess("test");
         var end = test.Spawn("test", async () =>
@@ -66,7 +65,7 @@ public sealed class LogVersionTests
     private static Task RestAsync(SimProcess test) => Task.Delay(TimeSpan.FromSeconds(30), test.Clock);
 
     /// <summary>Stops a member and starts it again with another build; a write happens in between.</summary>
-    private async Task ReplaceAsync(SimProcess test, ClusterHost cluster, int member, int build)
+    private async Task ReplaceAsync(SimProcess test, SimCluster cluster, int member, int build)
     {
         cluster.Kill(member, isSilent: false);
         var other = cluster.Members[(member + 1) % cluster.Members.Count];

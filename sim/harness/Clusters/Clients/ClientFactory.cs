@@ -11,7 +11,7 @@ namespace Vigil.Sim.Harness.Clusters.Clients;
 /// <summary>Creates the clients of an execution. Each is a process that runs the production client library.</summary>
 internal sealed class ClientFactory(
     WorldOptions world,
-    IServers servers,
+    SimCluster servers,
     SimNetwork network,
     HistoryRecorder history,
     LeaseBook leases,

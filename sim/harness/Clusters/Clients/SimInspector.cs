@@ -16,7 +16,7 @@ namespace Vigil.Sim.Harness.Clusters.Clients;
 
 /// <summary>Checks what a server reports about itself against what is known from outside.</summary>
 internal sealed class SimInspector(
-    IServers servers, VigilClient client, SimProcess process, SimNetwork network, HistoryRecorder history,
+    SimCluster servers, VigilClient client, SimProcess process, SimNetwork network, HistoryRecorder history,
     LeaseBook leases, Action<Law, string> fail)
 {
     /// <summary>
@@ -65,7 +65,7 @@ internal sealed class SimInspector(
         CheckHeader(member, status.Header);
         Check(status.Version == Versions.Served, status);
         Check(status.DbSize == status.DbSizeInUse && status.DbSize >= 0 && status.DbSizeQuota >= 0, status);
-        Check(status.Leader == 0 || IsMember(status.Leader), status);
+        Check(status.Leader == 0 || FindServer(status.Leader) is not null, status);
         Check(status.RaftAppliedIndex <= status.RaftIndex, status);
         Check(status.Leader != 0 || status.Errors.Contains(Api.EtcdErrors.NoLeader.Message), status);
         Check(status.Leader == 0 || !status.Errors.Contains(Api.EtcdErrors.NoLeader.Message), status);
@@ -81,13 +81,11 @@ internal sealed class SimInspector(
         Check(list.Members.Select(other => other.ID).Distinct().Count() == list.Members.Count, list);
         foreach (var other in list.Members)
         {
-            var known = servers is ClusterHost cluster
-                ? cluster.Members.FirstOrDefault(host => host.Identity.MemberId == other.ID)?.Identity
-                : ServerHost.Identity;
+            var known = (servers.InMemory ?? FindServer(other.ID))?.Identity;
 
             // A cluster member publishes its client URLs once it has started. Its name is published then too, unless
             // it is an initial member.
-            var mayLack = servers is ClusterHost;
+            var mayLack = servers.HasMembers;
             Check(known is null || (mayLack && other.Name.Length == 0) || other.Name == known.Name, list);
             Check(
                 known is null || (mayLack && other.ClientURLs.Count == 0)
@@ -190,12 +188,9 @@ internal sealed class SimInspector(
     /// Whether the ID belongs to the member name at that index. A removed member may return under the same name with
     /// a new ID.
     /// </summary>
-    private bool Serves(int member, ulong id) => servers is not ClusterHost cluster
-        ? id == servers.IdOf(member)
-        : cluster.Members.Any(host => host.Name == cluster.Names[member] && host.Identity.MemberId == id);
+    private bool Serves(int member, ulong id) => FindServer(id)?.Name == servers.Names[member];
 
-    private bool IsMember(ulong id) => servers is not ClusterHost cluster
-        || cluster.Members.Any(member => member.Identity.MemberId == id);
+    private ServerHost? FindServer(ulong id) => servers.Servers.FirstOrDefault(host => host.Identity.MemberId == id);
 
     private void Check(bool isSo, object answer)
     {

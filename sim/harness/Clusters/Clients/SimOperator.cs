@@ -14,7 +14,7 @@ namespace Vigil.Sim.Harness.Clusters.Clients;
 /// by their effects.
 /// </summary>
 internal sealed class SimOperator(
-    IServers servers,
+    SimCluster servers,
     VigilClient client,
     SimProcess process,
     SimNetwork network,

@@ -1,19 +1,76 @@
 using Vigil.Model;
+using Vigil.Sim.Harness.Checks.History;
 using Vigil.Sim.Harness.Workloads;
 
 namespace Vigil.Sim.Harness.Clusters.Clients;
 
 /// <summary>Turns script steps into requests, based on what the client knows at that time.</summary>
+/// <param name="client">The client's index, from 0.</param>
 /// <param name="leases">The leases of all clients.</param>
-/// <param name="newest">The newest revision that the client knows.</param>
-/// <param name="seen">The mod_revision of each key when the client last saw it.</param>
-/// <param name="newValue">Creates a unique value with the given number of padding bytes.</param>
-internal sealed class StepRequests(
-    LeaseBook leases, Func<long> newest, IReadOnlyDictionary<int, long> seen, Func<int, Blob> newValue)
+internal sealed class StepRequests(int client, LeaseBook leases)
 {
-    public PutRequest Of(PutStep put)
+    /// <summary>The mod_revision of each key when the client last saw it.</summary>
+    private readonly Dictionary<Blob, long> _seen = [];
+    private int _values;
+
+    /// <summary>The highest revision in a response so far.</summary>
+    public long Newest { get; private set; } = 1;
+
+    /// <summary>The highest revision that the client has compacted; 0 for none.</summary>
+    public long Compacted { get; private set; }
+
+    /// <summary>Learns from the outcome of a request.</summary>
+    public void Learn(Request request, Outcome outcome)
     {
-        var value = put.IgnoreValue ? default : newValue(put.Padding);
+        if (outcome is not { IsOk: true, Response: { } response })
+        {
+            return;
+        }
+
+        Newest = Math.Max(Newest, response.Revision);
+        switch (request, response)
+        {
+            case (PutRequest put, PutResponse):
+                _seen[put.Key] = response.Revision;
+                break;
+            case (CompactRequest compact, CompactResponse):
+                Compacted = Math.Max(Compacted, compact.Revision);
+                break;
+            case (RangeRequest { Revision: 0 }, RangeResponse range):
+                range.Kvs.ToList().ForEach(kv => _seen[kv.Key] = kv.ModRevision);
+                break;
+            default:
+                break;
+        }
+    }
+
+    /// <summary>Returns the request of a read, a write or a transaction.</summary>
+    public KvRequest OfKeys(ScriptStep step) => step switch
+    {
+        PutStep put => Of(put),
+        DeleteStep(var key, var count, var prevKv) =>
+            new DeleteRangeRequest(EdgeCaseKeys.RangeOf(key, count)) { PrevKv = prevKv },
+        GetStep get => Of(get),
+        TxnStep txn => Of(txn),
+        _ => throw Seams.Invariant.Unreachable("The step is not about keys."),
+    };
+
+    public CompactRequest Of(CompactStep step) =>
+        new(step.Exact == 0 ? Math.Max(1, Newest - step.Back) : step.Exact);
+
+    public WatchRequest Of(WatchStep step) => new(EdgeCaseKeys.RangeOf(step.Key, step.Count))
+    {
+        StartRevision = step.Exact != 0 ? step.Exact
+            : step.FromCompacted && Compacted > 0 ? Compacted
+            : step.Back == 0 ? 0 : Math.Max(1, Newest - step.Back + (step.Back > 0 ? 1 : 0)),
+        PrevKv = step.PrevKv,
+        NoPut = step.NoPut,
+        NoDelete = step.NoDelete,
+    };
+
+    private PutRequest Of(PutStep put)
+    {
+        var value = put.IgnoreValue ? default : NewValue(put.Padding);
         return new PutRequest(EdgeCaseKeys.KeyOf(put.Key), value)
         {
             PrevKv = put.PrevKv,
@@ -23,13 +80,10 @@ internal sealed class StepRequests(
         };
     }
 
-    public static DeleteRangeRequest Of(DeleteStep delete) =>
-        new(EdgeCaseKeys.RangeOf(delete.Key, delete.Count)) { PrevKv = delete.PrevKv };
-
     public RangeRequest Of(GetStep get)
     {
         var (order, target) = get.Order == 0 ? default : ReadOrders.All[get.Order - 1];
-        var number = get.IsExact ? get.Value : Math.Max(1, newest() - get.Value);
+        var number = get.IsExact ? get.Value : Math.Max(1, Newest - get.Value);
         return new RangeRequest(EdgeCaseKeys.RangeOf(get.Key, get.Count))
         {
             Revision = get.Number == ReadNumber.Revision ? number : At(get.Back),
@@ -46,13 +100,13 @@ internal sealed class StepRequests(
         };
     }
 
-    public TxnRequest Of(TxnStep txn)
+    private TxnRequest Of(TxnStep txn)
     {
         var success = new List<KvRequest>();
         foreach (var key in txn.Puts)
         {
             var lease = LeaseFor(key, txn.Lease);
-            success.Add(new PutRequest(EdgeCaseKeys.KeyOf(key), newValue(0)) { PrevKv = true, Lease = lease });
+            success.Add(new PutRequest(EdgeCaseKeys.KeyOf(key), NewValue(0)) { PrevKv = true, Lease = lease });
         }
 
         var deletes = txn.Deletes.Where(key => txn.Nests || !txn.Puts.Contains(key))
@@ -71,7 +125,7 @@ internal sealed class StepRequests(
             success.Add(new RangeRequest(KeyRange.All) { Revision = At(txn.ReadsBack) });
         }
 
-        success.AddRange(txn.Then.Select(OfAny));
+        success.AddRange(txn.Then.Select(OfKeys));
         var range = KeyRange.Of(EdgeCaseKeys.KeyOf(txn.Key));
         while (success.Count < txn.Fill)
         {
@@ -79,12 +133,12 @@ internal sealed class StepRequests(
         }
 
         var otherwise = txn.Otherwise.Select(
-            key => new PutRequest(EdgeCaseKeys.KeyOf(key), newValue(txn.OtherwisePadding)));
+            key => new PutRequest(EdgeCaseKeys.KeyOf(key), NewValue(txn.OtherwisePadding)));
         return new TxnRequest
         {
             Compares = [.. OfCondition(txn, range), .. txn.Compares.Select(Of)],
             Success = success,
-            Failure = [.. otherwise, .. txn.Else.Select(OfAny), new RangeRequest(range)],
+            Failure = [.. otherwise, .. txn.Else.Select(OfKeys), new RangeRequest(range)],
         };
     }
 
@@ -95,14 +149,8 @@ internal sealed class StepRequests(
         return lease;
     }
 
-    private KvRequest OfAny(ScriptStep step) => step switch
-    {
-        PutStep put => Of(put),
-        DeleteStep delete => Of(delete),
-        GetStep get => Of(get),
-        TxnStep inner => Of(inner),
-        _ => throw Seams.Invariant.Unreachable("A transaction has a step of another kind."),
-    };
+    /// <summary>Creates a value that no other put has.</summary>
+    private Blob NewValue(int padding) => Blob.Utf8($"c{client}.{++_values}{new string('.', padding)}");
 
     private Compare Of(ComparedRange compared)
     {
@@ -113,7 +161,7 @@ internal sealed class StepRequests(
             {
                 CompareTarget.Version => compared.Number,
                 CompareTarget.Lease => leases.Find(compared.Number),
-                _ => Math.Max(0, newest() - compared.Number),
+                _ => Math.Max(0, Newest - compared.Number),
             });
     }
 
@@ -122,13 +170,16 @@ internal sealed class StepRequests(
         TxnCondition.Exists => [new Compare(range, CompareTarget.Version, CompareResult.Greater, 0, default)],
         TxnCondition.Missing => [new Compare(range, CompareTarget.Version, CompareResult.Equal, 0, default)],
         TxnCondition.Unchanged =>
-            [new Compare(range, CompareTarget.Mod, CompareResult.Equal, seen.GetValueOrDefault(txn.Key), default)],
+            [new Compare(range, CompareTarget.Mod, CompareResult.Equal, SeenOf(txn.Key), default)],
         _ => [],
     };
+
+    /// <summary>Conditions on edge-case keys always expect an absent key.</summary>
+    private long SeenOf(int key) => key < 0 ? 0 : _seen.GetValueOrDefault(EdgeCaseKeys.KeyOf(key));
 
     /// <summary>
     /// The revision at an offset back from the newest one that the client knows; 0 stays 0, which means the current
     /// one.
     /// </summary>
-    private long At(int back) => back == 0 ? 0 : Math.Max(1, newest() - back);
+    private long At(int back) => back == 0 ? 0 : Math.Max(1, Newest - back);
 }

@@ -18,7 +18,7 @@ namespace Vigil.Sim.Harness.Clusters.Embedded;
 internal sealed class EmbeddedApp(Scheduler scheduler, WorldOptions world, Action<Law, string> fail)
 {
     /// <summary>The name of the process. Reports show the store in the lane with this name.</summary>
-    public const string Name = ServerHost.Name;
+    public const string Name = ServerNames.Single;
 
     private SimProcess? _process;
     private StoreEngine? _engine;

@@ -14,10 +14,10 @@ namespace Vigil.Sim.Harness.Clusters.Embedded;
 /// <remarks>Steps for operators and leases are skipped. <c>EmbeddedApiTest</c> checks leases.</remarks>
 internal sealed class EmbeddedCaller(
     int number, ClientScript script, EmbeddedApp app, HistoryRecorder history, Action<Law, string> fail)
+    : ScriptRunner(number, script, history, new LeaseBook())
 {
-    private readonly Queue<ScriptStep> _steps = new(script.Steps);
-    private readonly ClientKnowledge _knowledge = new(number, new LeaseBook());
     private CancellationTokenSource _cancellation = new();
+    private VigilStore? _store;
 
     /// <summary>The pause after each step.</summary>
     public TimeSpan ThinkTime { get; init; }
@@ -27,12 +27,17 @@ internal sealed class EmbeddedCaller(
     /// <summary>The script's task in the current process.</summary>
     public Task Running { get; private set; } = Task.CompletedTask;
 
+    /// <inheritdoc/>
+    protected override bool IsStopping => app.IsStopping;
+
+    private VigilStore Store => _store ?? throw new InvalidOperationException("The store did not open.");
+
     /// <summary>Continues the script and the watches on a store that was just opened.</summary>
     public void Continue(VigilStore store)
     {
-        _cancellation = new CancellationTokenSource();
+        (_store, _cancellation) = (store, new CancellationTokenSource());
         Consumers.ForEach(consumer => consumer.Start(store));
-        Running = app.Process.Spawn($"client {number}", () => RunAsync(store));
+        Running = app.Process.Spawn($"client {Number}", RunScriptAsync);
     }
 
     /// <summary>Cancels the current call and all watches. The watches resume after a pause.</summary>
@@ -44,31 +49,14 @@ internal sealed class EmbeddedCaller(
         Consumers.ForEach(consumer => consumer.Interrupt(pause));
     }
 
-    /// <summary>Sends a request, and records it with its outcome.</summary>
-    public async Task<Outcome> CallAsync(VigilStore store, Request request)
+    /// <inheritdoc/>
+    public override Task TakeAsync(ScriptStep step) => step switch
     {
-        var (operation, outcome, token) = (history.Invoke(number, request), Outcome.Unknown, _cancellation.Token);
-
-        // A store in memory responds synchronously. Other threads may run before and after that.
-        await Task.Yield();
-        try
-        {
-            outcome = Outcome.Ok(await SendAsync(store, request, token));
-        }
-        catch (StoreException rejected)
-        {
-            outcome = OutcomeOf(rejected.Error.ToException());
-        }
-        catch (Exception e) when (app.Explains(e) || (e as OperationCanceledException)?.CancellationToken == token)
-        {
-            // The outcome is recorded as unknown.
-        }
-
-        await Task.Yield();
-        history.Return(operation, outcome);
-        _knowledge.Learn(request, outcome);
-        return outcome;
-    }
+        GetStep get => base.TakeAsync(get with { Serializable = false }),
+        CompactStep { Exact: < 0 } => Task.CompletedTask,
+        WatchStep { Exact: >= 0 } watch => WatchAsync(watch),
+        _ => base.TakeAsync(step),
+    };
 
     /// <summary>Sends a request for keys, or a compaction.</summary>
     public static async Task<Response> SendAsync(VigilStore store, Request request, CancellationToken token)
@@ -98,29 +86,37 @@ internal sealed class EmbeddedCaller(
         };
     }
 
-    private async Task RunAsync(VigilStore store)
+    /// <inheritdoc/>
+    protected override async Task<Outcome> SendAsync(Operation operation)
     {
-        while (!app.IsStopping && _steps.TryDequeue(out var step))
+        var (outcome, token) = (Outcome.Unknown, _cancellation.Token);
+
+        // A store in memory responds synchronously. Other threads may run before and after that.
+        await Task.Yield();
+        try
         {
-            await (step switch
-            {
-                PutStep put => CallAsync(store, _knowledge.Requests.Of(put)),
-                DeleteStep delete => CallAsync(store, StepRequests.Of(delete)),
-                GetStep get => CallAsync(store, _knowledge.Requests.Of(get) with { Serializable = false }),
-                TxnStep txn => CallAsync(store, _knowledge.Requests.Of(txn)),
-                CompactStep { Exact: >= 0 } compact => CallAsync(store, _knowledge.RequestOf(compact)),
-                WatchStep { Exact: >= 0 } watch => WatchAsync(store, watch),
-                PauseStep pause => ReaderPauses.YieldAsync(pause.Steps),
-                _ => Task.CompletedTask,
-            });
-            await Task.Delay(ThinkTime, app.Process.Clock);
+            outcome = Outcome.Ok(await SendAsync(Store, operation.Request, token));
         }
+        catch (StoreException rejected)
+        {
+            outcome = OutcomeOf(rejected.Error.ToException());
+        }
+        catch (Exception e) when (app.Explains(e) || (e as OperationCanceledException)?.CancellationToken == token)
+        {
+            // The outcome is recorded as unknown.
+        }
+
+        await Task.Yield();
+        return outcome;
     }
 
-    private async Task WatchAsync(VigilStore store, WatchStep step)
+    /// <inheritdoc/>
+    protected override Task ThinkAsync() => Task.Delay(ThinkTime, app.Process.Clock);
+
+    private async Task WatchAsync(WatchStep step)
     {
-        Consumers.Add(new EmbeddedConsumer(number, step, _knowledge.RequestOf(step), app, history, fail));
-        Consumers[^1].Start(store);
+        Consumers.Add(new EmbeddedConsumer(Number, step, Requests.Of(step), app, History, fail));
+        Consumers[^1].Start(Store);
         await Task.Yield();
     }
 }

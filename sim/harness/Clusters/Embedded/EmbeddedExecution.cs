@@ -176,11 +176,8 @@ internal sealed class EmbeddedExecution
         await _world.Delay(ThinkTime + TimeSpan.FromMilliseconds(10));
     }
 
-    private async Task ReadFinalRevisionAsync()
-    {
-        var store = _app.Store ?? throw new InvalidOperationException("The store did not open.");
-        _finalRevision = (await _callers[^1].CallAsync(store, new RangeRequest(KeyRange.All))).Response?.Revision;
-    }
+    private async Task ReadFinalRevisionAsync() =>
+        _finalRevision = (await _callers[^1].CallAsync(new RangeRequest(KeyRange.All))).Response?.Revision;
 
     private void Fail(Law law, string message)
     {

@@ -16,7 +16,7 @@ namespace Vigil.Sim.Harness.Clusters.Faults;
 /// served, even if an operator then requests a wrong membership change.
 /// </summary>
 internal sealed class Availability(
-    ClusterHost cluster,
+    SimCluster cluster,
     MemberOperator operators,
     SimNetwork network,
     HistoryRecorder history,

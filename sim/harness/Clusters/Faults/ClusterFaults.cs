@@ -13,7 +13,7 @@ namespace Vigil.Sim.Harness.Clusters.Faults;
 
 /// <summary>The faults that affect members of a cluster but not a single server.</summary>
 internal sealed class ClusterFaults(
-    ClusterHost cluster, SimNetwork network, HistoryRecorder history, SimProcess process)
+    SimCluster cluster, SimNetwork network, HistoryRecorder history, SimProcess process)
 {
     private readonly MembershipFaults _members =
         new(cluster, new MemberOperator(cluster, network, process), history, process);

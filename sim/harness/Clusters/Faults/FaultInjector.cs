@@ -13,7 +13,7 @@ namespace Vigil.Sim.Harness.Clusters.Faults;
 /// <summary>Injects the workload's faults: those with a point there, and the others in order.</summary>
 internal sealed class FaultInjector(
     IReadOnlyList<FaultStep> faults,
-    IServers servers,
+    SimCluster servers,
     SimNetwork network,
     HistoryRecorder history,
     SimProcess process,
@@ -23,11 +23,7 @@ internal sealed class FaultInjector(
     private const int Flaps = 3;
 
     private readonly SimFaults _faults = new(network);
-
-    /// <summary>Null for a single in-memory server.</summary>
-    private readonly ClusterFaults? _cluster = servers is ClusterHost cluster
-        ? new ClusterFaults(cluster, network, history, process)
-        : null;
+    private readonly ClusterFaults _cluster = new(servers, network, history, process);
 
     /// <summary>The coverage points of the faults that were injected.</summary>
     public CoverageCounts Reached { get; } = new();
@@ -55,7 +51,7 @@ internal sealed class FaultInjector(
 
     /// <summary>Transfers leadership in a cluster; does nothing for a single server.</summary>
     public Task MoveLeaderAsync(int member, SimProcess caller) =>
-        _cluster?.MoveLeaderAsync(member, caller, CancellationToken.None) ?? Task.CompletedTask;
+        servers.HasMembers ? _cluster.MoveLeaderAsync(member, caller, CancellationToken.None) : Task.CompletedTask;
 
     private async Task RunAsync(CancellationToken stop)
     {
@@ -93,9 +89,7 @@ internal sealed class FaultInjector(
 
     private Task StartAt(FaultStep fault, Lane lane, CancellationToken stop)
     {
-        var member = servers is ClusterHost cluster
-            ? cluster.Members.Select(static one => one.Process).ToList().IndexOf(lane.Process)
-            : FaultStep.Leader;
+        var member = servers.Members.Select(static one => one.Process).ToList().IndexOf(lane.Process);
         return fault.Kind switch
         {
             FaultKind.Stall or FaultKind.StallWoken => Stall(fault, lane),
@@ -140,14 +134,14 @@ internal sealed class FaultInjector(
 
     private Task StrikeAsync(FaultStep fault, CancellationToken stop)
     {
-        if (fault.Kind.Scope() != FaultScope.Server && _cluster is null)
+        if (fault.Kind.Scope() != FaultScope.Server && !servers.HasMembers)
         {
             return Task.CompletedTask;
         }
 
         Reached.Reach(CoveragePointOf(fault.Kind));
         var member = servers.Resolve(fault.Member);
-        var server = servers.ProcessOf(member).Name;
+        var server = servers.Servers[member].Process.Name;
         var name = fault.Client == FaultStep.Server ? server : client(fault.Client).Name;
         return fault.Kind switch
         {
@@ -165,8 +159,7 @@ internal sealed class FaultInjector(
             FaultKind.Pause => HoldAsync(Pause(Victim(fault))),
             FaultKind.SlowProcess => HoldAsync(SlowProcess(fault, Victim(fault))),
             FaultKind.ClockJump => Now(() => Jump(fault, Victim(fault))),
-            _ => (_cluster ?? throw Invariant.Unreachable("This fault needs a cluster."))
-                .StrikeAsync(fault, member, stop),
+            _ => _cluster.StrikeAsync(fault, member, stop),
         };
 
         Task HoldAsync(TimedFault timed) => timed.RunAsync(fault.LastsMs, history, process, stop);
@@ -215,8 +208,9 @@ internal sealed class FaultInjector(
         _ => throw Invariant.Unreachable("The fault has no coverage point."),
     };
 
-    private SimProcess Victim(FaultStep fault) =>
-        fault.Client == FaultStep.Server ? servers.ProcessOf(servers.Resolve(fault.Member)) : client(fault.Client);
+    private SimProcess Victim(FaultStep fault) => fault.Client == FaultStep.Server
+        ? servers.Servers[servers.Resolve(fault.Member)].Process
+        : client(fault.Client);
 
     private void ResetConnection(string name, string server)
     {
@@ -230,11 +224,12 @@ internal sealed class FaultInjector(
 
     private async Task RestartAsync(FaultStep fault, int member, bool isSilent, CancellationToken stop)
     {
-        var name = servers.ProcessOf(member).Name;
+        var name = servers.Servers[member].Process.Name;
         var called = ServerNames.Called(name);
         var what = isSilent ? $"{called} fails without closing its connections" : $"{called} is killed";
-        if (servers.RestartsImmediately)
+        if (!servers.HasMembers)
         {
+            // No other server can serve in the meantime.
             history.Fault($"{what} and restarts", FaultEffect.Replaces, name);
             servers.Kill(member, isSilent);
             servers.Start(member);

@@ -11,7 +11,7 @@ namespace Vigil.Sim.Harness.Clusters.Faults;
 /// Changes the members of a cluster as an operator would: tries one member after another until one succeeds, and
 /// checks the member list in its response.
 /// </summary>
-internal sealed class MemberOperator(ClusterHost cluster, SimNetwork network, SimProcess process)
+internal sealed class MemberOperator(SimCluster cluster, SimNetwork network, SimProcess process)
 {
     /// <summary>The maximum number of attempts.</summary>
     private const int AttemptsMax = 12;
@@ -22,22 +22,12 @@ internal sealed class MemberOperator(ClusterHost cluster, SimNetwork network, Si
     /// <summary>
     /// Promotes the learners that are left because their promotion failed during the faults. Now it must succeed.
     /// </summary>
-    /// <param name="servers">The servers; there is nothing to promote without a cluster.</param>
-    /// <param name="network">The healed network.</param>
-    /// <param name="process">The process that sends the requests.</param>
     /// <param name="fail">Reports a broken law.</param>
-    public static async Task PromoteRemainingAsync(
-        IServers servers, SimNetwork network, SimProcess process, Action<Law, string> fail)
+    public async Task PromoteRemainingAsync(Action<Law, string> fail)
     {
-        if (servers is not ClusterHost cluster)
-        {
-            return;
-        }
-
-        var operators = new MemberOperator(cluster, network, process);
         foreach (var member in cluster.Members.Where(IsLearner).ToList())
         {
-            if (!await operators.PromoteAsync(member, CancellationToken.None))
+            if (!await PromoteAsync(member, CancellationToken.None))
             {
                 fail(Law.Convergence, $"{member.Name} can't be promoted, though everything was healed.");
             }
@@ -45,7 +35,7 @@ internal sealed class MemberOperator(ClusterHost cluster, SimNetwork network, Si
             // Another member confirms the promotion before this one has applied it.
             for (var rests = 0; rests < AttemptsMax && IsLearner(member); rests++)
             {
-                await operators.RestAsync(CancellationToken.None);
+                await RestAsync(CancellationToken.None);
             }
         }
     }

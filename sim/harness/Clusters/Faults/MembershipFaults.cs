@@ -9,7 +9,7 @@ namespace Vigil.Sim.Harness.Clusters.Faults;
 /// The faults that replace members, bring them back, or change membership during a leadership transfer.
 /// </summary>
 internal sealed class MembershipFaults(
-    ClusterHost cluster, MemberOperator operators, HistoryRecorder history, SimProcess process)
+    SimCluster cluster, MemberOperator operators, HistoryRecorder history, SimProcess process)
 {
     /// <summary>
     /// Adds a member before removing the victim, so that the cluster never has fewer members than before.

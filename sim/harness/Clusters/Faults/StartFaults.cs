@@ -15,7 +15,7 @@ using Vigil.Storage;
 namespace Vigil.Sim.Harness.Clusters.Faults;
 
 /// <summary>The faults in which an operator stops a member, or starts it with another directory or flag.</summary>
-internal sealed class StartFaults(ClusterHost cluster, HistoryRecorder history, SimProcess process)
+internal sealed class StartFaults(SimCluster cluster, HistoryRecorder history, SimProcess process)
 {
     /// <summary>How long an operator waits for a process before killing it.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);

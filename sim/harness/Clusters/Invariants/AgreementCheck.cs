@@ -16,7 +16,7 @@ internal static class AgreementCheck
     /// <param name="cluster">The cluster.</param>
     /// <param name="compacts">Whether members compact automatically; a compaction entry may then be under way.</param>
     /// <param name="fail">Called for each violation.</param>
-    public static void Check(ClusterHost cluster, bool compacts, Action<Law, string> fail)
+    public static void Check(SimCluster cluster, bool compacts, Action<Law, string> fail)
     {
         var states = new List<(MemberHost Member, long Applied, List<(string Name, string Value)> State)>();
         foreach (var member in cluster.Members)

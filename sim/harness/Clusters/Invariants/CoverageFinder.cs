@@ -52,9 +52,9 @@ internal static class CoverageFinder
     }
 
     /// <summary>Adds the coverage points that the cluster's members counted; nothing for a single server.</summary>
-    public static void Reach(CoverageCounts coverage, ClusterHost? cluster)
+    public static void Reach(CoverageCounts coverage, SimCluster cluster)
     {
-        foreach (var (leaderChanges, snapshots) in cluster?.Members.Select(member => member.Counts) ?? [])
+        foreach (var (leaderChanges, snapshots) in cluster.Members.Select(member => member.Counts))
         {
             // The first election is not a change of leader.
             coverage.Reach(CoveragePoint.LeaderChanged, Math.Max(0, leaderChanges - 1));

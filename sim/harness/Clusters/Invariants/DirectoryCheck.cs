@@ -22,7 +22,7 @@ internal static class DirectoryCheck
     private static readonly TimeSpan Between = TimeSpan.FromMilliseconds(3370);
 
     /// <summary>Checks that idle members keep no file that their store does not have, and little garbage.</summary>
-    public static async Task CheckSpaceAsync(ClusterHost cluster, TimeProvider clock, Action<Law, string> fail)
+    public static async Task CheckSpaceAsync(SimCluster cluster, TimeProvider clock, Action<Law, string> fail)
     {
         // A snapshot may be under way. What it holds is gone at a later look.
         var wasteful = cluster.Members.Where(member => FindWaste(member) is not null).ToList();

@@ -24,7 +24,7 @@ internal static class LeakCheck
     }
 
     /// <summary>Checks that the lessors track no leases that no longer exist.</summary>
-    public static void CheckLeases(IServers servers, Action<Law, string> fail)
+    public static void CheckLeases(SimCluster servers, Action<Law, string> fail)
     {
         foreach (var (store, lessor) in servers.Assemblies.Select(one => (one.Member.Store, one.Member.Lessor)))
         {
@@ -40,7 +40,7 @@ internal static class LeakCheck
     /// <param name="cluster">The cluster to check.</param>
     /// <param name="hasUpkeep">Whether the members compact or compare by themselves, which may be pending.</param>
     /// <param name="fail">Called for each leak.</param>
-    public static void CheckMembers(ClusterHost cluster, bool hasUpkeep, Action<Law, string> fail)
+    public static void CheckMembers(SimCluster cluster, bool hasUpkeep, Action<Law, string> fail)
     {
         foreach (var member in cluster.Members)
         {

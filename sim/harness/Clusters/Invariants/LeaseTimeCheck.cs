@@ -11,7 +11,7 @@ namespace Vigil.Sim.Harness.Clusters.Invariants;
 /// has to come at the right moment.
 /// </summary>
 internal sealed class LeaseTimeCheck(
-    ClusterHost cluster, HistoryRecorder history, Scheduler scheduler, Action<Law, string> fail)
+    SimCluster cluster, HistoryRecorder history, Scheduler scheduler, Action<Law, string> fail)
 {
     /// <summary>The highest index that any member has applied.</summary>
     private long _applied;

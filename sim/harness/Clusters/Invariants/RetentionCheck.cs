@@ -52,7 +52,7 @@ internal sealed class RetentionCheck
     public static List<string> FindRetained(Core.WatchableStore store) => new RetentionCheck(store)._excess;
 
     /// <summary>Checks all servers that are running.</summary>
-    public static async Task CheckAsync(IServers servers, TimeProvider clock, Action<Law, string> fail)
+    public static async Task CheckAsync(SimCluster servers, TimeProvider clock, Action<Law, string> fail)
     {
         // Background work, such as a compaction, may be under way. What it holds is gone at the next look.
         var kept = Observe().Distinct().ToList();

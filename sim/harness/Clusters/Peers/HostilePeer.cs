@@ -21,7 +21,7 @@ namespace Vigil.Sim.Harness.Clusters.Peers;
 /// such as plausible terms, indexes and entries in a member's name. It always replays recorded messages.
 /// </remarks>
 internal sealed class HostilePeer(
-    ClusterHost cluster, SimNetwork network, HistoryRecorder history, SimProcess process)
+    SimCluster cluster, SimNetwork network, HistoryRecorder history, SimProcess process)
 {
     private const int MaxMessages = 3;
 

@@ -6,7 +6,7 @@ using Vigil.Sim.Harness.Clusters.Servers;
 namespace Vigil.Sim.Harness.Clusters.Peers;
 
 /// <summary>Sends raw requests to a member's peer port from a process that is not a member.</summary>
-internal sealed class HostileWire(ClusterHost cluster, SimNetwork network, SimProcess process)
+internal sealed class HostileWire(SimCluster cluster, SimNetwork network, SimProcess process)
 {
     public const string Peer = "/vigil.peerpb.Peer/";
     public const string ProvenPeer = "/vigil.peerpb.ProvenPeer/";

@@ -16,7 +16,7 @@ namespace Vigil.Sim.Harness.Clusters.Probes;
 /// </summary>
 internal sealed class Probing(
     WorldOptions world,
-    IServers servers,
+    SimCluster servers,
     SimNetwork network,
     HistoryRecorder history,
     ChoiceStream choices,
@@ -48,17 +48,17 @@ internal sealed class Probing(
             await new SharingProbe(choices, process.Clock, options, fail).RunAsync(client);
         }
 
-        if (servers is ClusterHost cluster)
+        if (servers.HasMembers)
         {
-            var member = cluster.Members.First(host => host.Name == name && host.IsRunning);
-            await new HostilePeer(cluster, network, history, process).SendAllAsync(member, CancellationToken.None);
-            await CutOffAsync(cluster, member, server, process);
+            var member = servers.Members.First(host => host.Name == name && host.IsRunning);
+            await new HostilePeer(servers, network, history, process).SendAllAsync(member, CancellationToken.None);
+            await CutOffAsync(member, server, process);
             await new StopProbe(server, calls).RunAsync(member);
         }
     }
 
     /// <summary>Cuts a member off from the others if they can do without it.</summary>
-    private async Task CutOffAsync(ClusterHost cluster, MemberHost member, CallInvoker server, SimProcess process)
+    private async Task CutOffAsync(MemberHost member, CallInvoker server, SimProcess process)
     {
         if (member.Node is not { Counted.Conf.Voters.Count: >= 3 })
         {
@@ -66,7 +66,7 @@ internal sealed class Probing(
         }
 
         using var probe = await LeaderlessProbe.BeginAsync(server, process.Clock);
-        foreach (var other in cluster.Members.Where(other => other != member))
+        foreach (var other in servers.Members.Where(other => other != member))
         {
             network.SetBlocked(member.Name, other.Name, isBlocked: true);
             network.SetBlocked(other.Name, member.Name, isBlocked: true);
@@ -76,8 +76,9 @@ internal sealed class Probing(
         network.Heal();
     }
 
-    private List<string> Serving() => servers is ClusterHost cluster
-        ? [.. cluster.Members.Where(member => member is { IsRunning: true, IsLeaving: false }).Select(
-            member => member.Name)]
-        : [.. servers.Names];
+    private List<string> Serving() =>
+    [
+        .. servers.Servers.Where(static one => one is { IsRunning: true } and not MemberHost { IsLeaving: true })
+            .Select(static one => one.Name),
+    ];
 }

@@ -4,6 +4,7 @@ using Vigil.Server;
 using Vigil.Server.Memory;
 using Vigil.Server.Node;
 using Vigil.Server.Node.Proofs;
+using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Harness.Workloads;
@@ -11,13 +12,15 @@ using Vigil.Storage;
 
 namespace Vigil.Sim.Harness.Clusters.Servers;
 
-/// <summary>The configuration shared by all members of a cluster.</summary>
+/// <summary>The configuration shared by all servers of a <see cref="SimCluster"/>.</summary>
+/// <param name="World">The number of members, and their machines.</param>
 /// <param name="Store">The options of each store.</param>
 /// <param name="Node">The options of each node.</param>
 /// <param name="Storage">The options of each log.</param>
 /// <param name="Limits">The limits of each member's services.</param>
 /// <param name="OnFailure">Called for unexpected exceptions in tasks and handlers.</param>
 internal sealed record ClusterPlan(
+    WorldOptions World,
     StoreOptions Store,
     NodeOptions Node,
     StorageOptions Storage,
@@ -41,9 +44,6 @@ internal sealed record ClusterPlan(
     /// <summary>Null if equal choices may give a lease the ID of an earlier one.</summary>
     public DistinctLeaseIds? LeaseIds { get; init; }
 
-    /// <summary>See <see cref="WorldOptions.UsesGateway"/>.</summary>
-    public bool UsesGateway { get; init; }
-
     /// <summary>Whether allocations may fail, so that calls need the interceptor that a host has for that.</summary>
     public bool MayLackMemory { get; init; }
 
@@ -60,9 +60,6 @@ internal sealed record ClusterPlan(
     /// The log format version that a member's build supports, by member name; null for the current one.
     /// </summary>
     public Func<string, int>? VersionOf { get; init; }
-
-    /// <summary>The name of the member that writes no checkpoints of leases; null for none.</summary>
-    public string? OlderMember { get; init; }
 
     /// <summary>
     /// Modifies what a member reads back from its disk, by member name; null for no modification. The checksums stay
@@ -115,9 +112,19 @@ internal sealed record ClusterPlan(
     public NodeOptions NodeOf(string name) => Node with
     {
         Version = VersionOf?.Invoke(name) ?? Node.Version,
-        LeaseGrace = name == OlderMember ? TimeSpan.FromSeconds(MvccStore.MaxLeaseSeconds) : Node.LeaseGrace,
+        LeaseGrace = World.HasOlderMember && name == ServerNames.OfMember(0)
+            ? TimeSpan.FromSeconds(MvccStore.MaxLeaseSeconds)
+            : Node.LeaseGrace,
     };
 
+    /// <summary>The seams of a server's process.</summary>
+    public MemberSeams SeamsOf(SimProcess process) =>
+        new(process.Clock, LeaseIds?.Of(process) ?? process, process, OnFailure)
+        {
+            EncodesResponses = !World.UsesGateway,
+        };
+
+    /// <summary>Returns the usual configuration for some options.</summary>
     public static ClusterPlan Of(
         WorldOptions world, ActiveMutant mutants, Action<string, Exception> onFailure, Action<Law, string> onBroken)
     {
@@ -146,11 +153,9 @@ internal sealed record ClusterPlan(
             FillBytes = (int)Math.Min(FillBytes, world.SegmentBytes),
             Scale = world.Tuning.HasFlag(Tuning.SmallLog) ? StorageScale.Small : StorageScale.Default,
         };
-        return new ClusterPlan(world.ToStoreOptions(), node, storage, world.ToServerLimits(), onFailure)
+        return new ClusterPlan(world, world.ToStoreOptions(), node, storage, world.ToServerLimits(), onFailure)
         {
             OnBroken = onBroken,
-            UsesGateway = world.UsesGateway,
-            OlderMember = world.HasOlderMember ? ServerNames.OfMember(0) : null,
             Alarms = new AlarmTracker(onBroken),
             Secret = world.HasPeerSecret ? new PeerSecret("nobody else knows it"u8) : null,
         };

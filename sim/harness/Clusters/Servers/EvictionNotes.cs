@@ -4,7 +4,7 @@ using Vigil.Sim.Harness.Checks.History;
 namespace Vigil.Sim.Harness.Clusters.Servers;
 
 /// <summary>Tells the story of an execution when a server releases the buffers of watchers to free memory.</summary>
-internal sealed class EvictionNotes(IServers servers, HistoryRecorder history)
+internal sealed class EvictionNotes(SimCluster servers, HistoryRecorder history)
 {
     private long _evicted;
 

@@ -8,7 +8,7 @@ namespace Vigil.Sim.Harness.Clusters.Servers;
 /// This way executions don't have to run for as long as the slowest cluster takes to settle. Activity that it can't
 /// detect, such as a client that is about to retry, must finish within the required calm period.
 /// </remarks>
-internal sealed class IdleWait(ClusterHost cluster, SimNetwork network, TimeProvider clock, int lastingLeases = 0)
+internal sealed class IdleWait(SimCluster cluster, SimNetwork network, TimeProvider clock, int lastingLeases = 0)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 

@@ -21,8 +21,8 @@ using Vigil.Storage;
 
 namespace Vigil.Sim.Harness.Clusters.Servers;
 
-/// <summary>One member of a cluster: its machine, which survives restarts, and its current process.</summary>
-internal sealed class MemberHost
+/// <summary>One member of a cluster: a server with consensus and a disk.</summary>
+internal sealed class MemberHost : ServerHost
 {
     /// <summary>The name of the task that runs the node's loop.</summary>
     private const string LifeName = "member";
@@ -34,7 +34,6 @@ internal sealed class MemberHost
     private readonly IReadOnlyList<Api.Member> _hosts;
     private readonly MachineProfile _nature;
     private readonly StartCheck _starts;
-    private StoreStats? _before;
     private (long LeaderChanges, long SnapshotsInstalled) _countsBefore;
     private (SimServer Server, CallTimeCheck Times)? _listener;
 
@@ -71,6 +70,7 @@ internal sealed class MemberHost
         Founding? founding,
         IReadOnlyList<Api.Member> hosts,
         MachineProfile nature)
+        : base(identity.Name, identity, scheduler.NewProcess(identity.Name, nature.Drift))
     {
         _hosts = hosts;
         _scheduler = scheduler;
@@ -80,18 +80,11 @@ internal sealed class MemberHost
         _nature = nature;
         _createdAt = scheduler.Now;
         _starts = new StartCheck(identity.Name, plan.OnBroken);
-        Identity = identity;
         Disk = new DiskImage(identity.Name);
         Damage = new ValueDamage(this, scheduler.Choices);
         HealDisk();
-        Process = scheduler.NewProcess(identity.Name, nature.Drift);
         Process.Kill();
     }
-
-    /// <summary>Its client URLs may be changed while it is down.</summary>
-    public ServerIdentity Identity { get; set; }
-
-    public string Name => Identity.Name;
 
     /// <summary>The disk, which survives restarts.</summary>
     public DiskImage Disk { get; private set; }
@@ -116,12 +109,8 @@ internal sealed class MemberHost
     /// <summary>Damages and repairs its value files.</summary>
     public ValueDamage Damage { get; }
 
-    public SimProcess Process { get; private set; }
-
-    /// <summary>The parts of the running process; null until it has read its disk, as are the next four.</summary>
-    public MemberAssembly? Assembly { get; private set; }
-
-    public WatchableStore? Store => Assembly?.Member.Store;
+    /// <inheritdoc/>
+    public override WatchableStore? Store => Assembly?.Member.Store;
 
     public ClusterNode? Node => Assembly?.Node;
 
@@ -136,10 +125,6 @@ internal sealed class MemberHost
     public (long LeaderChanges, long SnapshotsInstalled) Counts => (
         _countsBefore.LeaderChanges + (Node?.Stats.LeaderChanges ?? 0),
         _countsBefore.SnapshotsInstalled + (Node?.Stats.SnapshotsInstalled ?? 0));
-
-    public bool IsRunning => Process.IsAlive;
-
-    public StoreStats? Totals => Store is null ? _before : Store.ReadStats().After(_before);
 
     /// <summary>The members that it knew when its last process ended; empty before.</summary>
     private IReadOnlyList<Api.Member> Known { get; set; } = [];
@@ -170,7 +155,7 @@ internal sealed class MemberHost
     public bool HasIgnoredDisk => IsRunning && Disk.Refused > _refusedAtStart;
 
     /// <summary>Starts the member. Does nothing if it is running, held or removed.</summary>
-    public void Start()
+    public override void Start()
     {
         if (IsRunning || HasRetired || IsHeld)
         {
@@ -204,7 +189,8 @@ internal sealed class MemberHost
         Start();
     }
 
-    public void Kill(bool isSilent)
+    /// <inheritdoc/>
+    public override void Kill(bool isSilent)
     {
         End();
         _network.Killed(Process, isSilent);
@@ -273,7 +259,7 @@ internal sealed class MemberHost
     private void End()
     {
         CheckUnanswered();
-        _before = Totals;
+        EarlierTotals = Totals;
         _countsBefore = Counts;
         Known = HasLostDirectory ? Known : Node?.Members ?? Known;
         Process.Kill();
@@ -345,11 +331,7 @@ internal sealed class MemberHost
             heap);
         heap?.Account = memory;
         var assembly = new MemberAssembly(
-            new MemberSeams(process.Clock, _plan.LeaseIds?.Of(process) ?? process, process, _plan.OnFailure)
-            {
-                Memory = memory,
-                EncodesResponses = !_plan.UsesGateway,
-            },
+            _plan.SeamsOf(process) with { Memory = memory },
             Identity,
             new WatchableStore(_plan.Memory?.Limit(_plan.Store) ?? _plan.Store),
             _plan.Limits,
@@ -373,7 +355,7 @@ internal sealed class MemberHost
             OnAnswered = times.CheckAnswered,
             OnLeft = times.CheckLeft,
         };
-        var binder = _plan.UsesGateway ? new GatewayCheck(_plan.OnBroken).Before(server) : server;
+        var binder = _plan.World.UsesGateway ? new GatewayCheck(_plan.OnBroken).Before(server) : server;
         if (_plan.Memory is not null)
         {
             var requests = new MeteredRequests(memory, _plan.IsHeapFull, _plan.OnBroken);

@@ -81,7 +81,7 @@ internal sealed class RecordedCompactionPolicy : ICompactionPolicy
     /// may have been elected just now. That compaction may end alarms, each with an entry.
     /// </summary>
     public static async Task CheckRestAsync(
-        WorldOptions world, ClusterHost cluster, TimeProvider clock, Action<Law, string> fail)
+        WorldOptions world, SimCluster cluster, TimeProvider clock, Action<Law, string> fail)
     {
         if (world is { KeepsMs: 0, KeepsRevisions: 0 })
         {

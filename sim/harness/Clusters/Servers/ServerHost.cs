@@ -1,166 +1,40 @@
 using Vigil.Core;
 using Vigil.Server;
-using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Invariants;
 
 namespace Vigil.Sim.Harness.Clusters.Servers;
 
-/// <summary>A single in-memory server: the production services and store, restarted after each kill.</summary>
-/// <remarks>
-/// Unlike in production, the history survives a kill. Persistence is tested with <see cref="ClusterHost"/>; this
-/// class tests watches that outlive their server without the cost of consensus.
-/// </remarks>
-internal sealed class ServerHost : IServers
+/// <summary>One server of a <see cref="SimCluster"/>: its machine, which survives restarts, and its process.</summary>
+internal abstract class ServerHost(string name, ServerIdentity identity, SimProcess process)
 {
-    public const string Name = "server";
+    /// <summary>Its identity, which may be changed while it is down.</summary>
+    public ServerIdentity Identity { get; set; } = identity;
 
-    /// <summary>The server's default identity, which restarts don't change.</summary>
-    public static ServerIdentity Identity { get; } = new(ClusterId: 0xC1, MemberId: 0xA1)
-    {
-        ClientUrls = ["http://server:2379"],
-    };
+    /// <summary>The name that clients connect to.</summary>
+    public string Name => name;
 
-    private readonly Scheduler _scheduler;
-    private readonly SimNetwork _network;
-    private readonly Action<string, Exception> _onFailure;
-    private readonly int _drift;
-    private readonly ServerLimits _limits;
-    private readonly Action<Law, string> _onBroken;
-    private readonly Func<string, ICompactionPolicy>? _newCompaction;
-    private readonly bool _usesGateway;
-    private readonly ServerIdentity _identity;
-    private readonly DistinctLeaseIds? _leaseIds;
-    private readonly AuthOptions _auth;
-    private long _looks;
-    private StoreStats? _before;
+    /// <summary>Its current process, or its last one if it is down.</summary>
+    public SimProcess Process { get; protected set; } = process;
 
-    /// <summary>Its timer ends with the process that started it.</summary>
-    private MemberAssembly? _assembly;
+    /// <summary>Whether its process is alive.</summary>
+    public bool IsRunning => Process.IsAlive;
 
-    public ServerHost(
-        Scheduler scheduler,
-        SimNetwork network,
-        WatchableStore store,
-        Action<string, Exception> onFailure,
-        ServerLimits limits,
-        Action<Law, string> onBroken,
-        int drift = 0,
-        Func<string, ICompactionPolicy>? newCompaction = null,
-        bool usesGateway = false,
-        ServerIdentity? identity = null,
-        DistinctLeaseIds? leaseIds = null,
-        AuthOptions? auth = null)
-    {
-        _auth = auth ?? new AuthOptions { BcryptCost = 4 };
-        _leaseIds = leaseIds;
-        _identity = identity ?? Identity;
-        _usesGateway = usesGateway;
-        _onBroken = onBroken;
-        _newCompaction = newCompaction;
-        Alarms = new AlarmTracker(onBroken);
-        _limits = limits;
-        _drift = drift;
-        _scheduler = scheduler;
-        _network = network;
-        _onFailure = onFailure;
-        Store = store;
-        Process = Start();
-    }
+    /// <summary>The parts of its process; null until a member has read its disk.</summary>
+    public MemberAssembly? Assembly { get; protected set; }
 
-    /// <summary>Whether the process was ever killed, together with its unfinished work.</summary>
-    public bool WasKilled => _before is not null;
+    /// <summary>Its store; null until a member has read its disk.</summary>
+    public abstract WatchableStore? Store { get; }
 
-    /// <summary>Whether users and roles survive a kill, as the history does. Tokens never survive.</summary>
-    public bool KeepsUsers { get; init; }
+    /// <summary>The accumulated counters of its stores, across all restarts; null before its first store.</summary>
+    public StoreStats? Totals => Store is null ? EarlierTotals : Store.ReadStats().After(EarlierTotals);
 
-    public WatchableStore Store { get; private set; }
+    /// <summary>The <see cref="Totals"/> when its last process ended; null before.</summary>
+    protected StoreStats? EarlierTotals { get; set; }
 
-    public SimProcess Process { get; private set; }
+    /// <summary>Starts its process. Does nothing if it is running.</summary>
+    public abstract void Start();
 
-    public IReadOnlyList<string> Names { get; } = [Name];
-
-    public IEnumerable<SimProcess> Processes => [Process];
-
-    public IEnumerable<WatchableStore> Stores => [Store];
-
-    public long EvictedTotal => Store.EvictedTotal;
-
-    public IEnumerable<MemberAssembly> Assemblies => _assembly is null ? [] : [_assembly];
-
-    public StoreStats Totals => Store.ReadStats().After(_before);
-
-    public bool RestartsImmediately => true;
-
-    public AlarmTracker Alarms { get; }
-
-    public int Resolve(int member) => 0;
-
-    public ulong IdOf(int member) => member == 0 ? _identity.MemberId : ulong.MaxValue;
-
-    public SimProcess ProcessOf(int member) => Process;
-
-    public void Kill(int member, bool isSilent)
-    {
-        _before = Totals;
-        Process.Kill();
-        _network.Killed(Process, isSilent);
-        Store = Store.Restarted();
-    }
-
-    /// <summary>Replaces the store of a server that is down.</summary>
-    public void Restore(WatchableStore backup) => Store = backup;
-
-    public void Start(int member)
-    {
-        if (!Process.IsAlive)
-        {
-            Process = Start();
-        }
-    }
-
-    /// <summary>Stops the background work of a server with a compaction policy.</summary>
-    public void Stop()
-    {
-        if (_newCompaction is not null)
-        {
-            _assembly?.Dispose();
-        }
-    }
-
-    private SimProcess Start()
-    {
-        var process = _scheduler.NewProcess(Name, _drift);
-        process.OnFailure = _onFailure;
-        var server = new SimServer(process) { OnFailure = _onFailure };
-        var entropy = _leaseIds?.Of(process) ?? process;
-        var users = KeepsUsers ? _assembly?.Member.Auth.Keep() : null;
-        _assembly = new MemberAssembly(
-            new MemberSeams(process.Clock, entropy, process, _onFailure) { EncodesResponses = !_usesGateway },
-            _identity,
-            Store,
-            _limits,
-            _newCompaction?.Invoke(Name),
-            log: null,
-            _auth,
-            CancellationToken.None);
-        if (users is not null)
-        {
-            _assembly.Member.Auth.Replace(users);
-        }
-
-        _assembly.Bind(_usesGateway ? new GatewayCheck(_onBroken).Before(server) : server);
-        _assembly.Begin();
-        Alarms.Forget();
-        var quota = new QuotaCheck(
-            Name, _identity.MemberId, Store, _assembly.Member.Alarms, _limits.QuotaBytes, () => ++_looks, Alarms,
-            _onBroken);
-        _assembly.Member.Space.OnRoom = quota.OnRoom;
-        var answers = new AnswerCheck(Name, _assembly.Member, written: new(), addedAfter: [], _onBroken);
-        server.OnCalled = (method, request) => quota.OnCalled(method, request) + answers.OnCalled(method, request);
-        _network.Listen(server);
-        return process;
-    }
+    /// <summary>Kills its process.</summary>
+    /// <param name="isSilent">Whether the whole machine fails, so that connections are not reset.</param>
+    public abstract void Kill(bool isSilent);
 }

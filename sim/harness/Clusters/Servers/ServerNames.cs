@@ -6,6 +6,9 @@ namespace Vigil.Sim.Harness.Clusters.Servers;
 /// <summary>The names of server processes, which distinguish them from clients.</summary>
 internal static class ServerNames
 {
+    /// <summary>The name of a single in-memory server.</summary>
+    public const string Single = "server";
+
     private const string Member = "member-";
 
     /// <summary>The name of a member.</summary>
@@ -17,14 +20,13 @@ internal static class ServerNames
         int.Parse(name.AsSpan(Member.Length), NumberStyles.None, CultureInfo.InvariantCulture) - 1;
 
     /// <summary>Whether the name is a server's.</summary>
-    public static bool Contains(string name) =>
-        name == ServerHost.Name || name.StartsWith(Member, StringComparison.Ordinal);
+    public static bool Contains(string name) => name == Single || name.StartsWith(Member, StringComparison.Ordinal);
 
     /// <summary>
     /// The server at which events without an origin are displayed: the only server, or the first member.
     /// </summary>
-    public static string First(WorldOptions world) => world.Members == 0 ? ServerHost.Name : OfMember(0);
+    public static string First(WorldOptions world) => world.Members == 0 ? Single : OfMember(0);
 
     /// <summary>The name to use in text for people.</summary>
-    public static string Called(string name) => name == ServerHost.Name ? "the server" : name;
+    public static string Called(string name) => name == Single ? "the server" : name;
 }
