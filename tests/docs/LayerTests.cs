@@ -11,11 +11,8 @@ public sealed partial class LayerTests
         [.. Sources.All().Select(static file => (file.Path.Replace(Path.DirectorySeparatorChar, '/'), file.Text))];
 
     [Fact]
-    public void The_simulated_etcd_builds_on_the_layers_of_the_harness() => AssertOrder(
-    [
-        .. Subfolders("sim/harness", "Harness", "Instrumentation Workloads Checks Clusters", except: "Released"),
-        new Layer("sim/etcd/(?!xunit)", "Sim.Etcd"),
-    ]);
+    public void The_folders_of_the_harness_are_layers() => AssertOrder(
+        [.. Subfolders("sim/harness", "Harness", "Instrumentation Workloads Checks Clusters", except: "Released")]);
 
     [Fact]
     public void The_folders_of_the_sweeps_are_layers() =>

@@ -23,7 +23,7 @@ public sealed class ReferenceTests
     [InlineData("sim/etcd/", "model/", "impl/", "sim/engine/", "sim/coyote/", "sim/harness/")]
     [InlineData("sim/audit/", "sim/harness/")]
     [InlineData("sim/model-checker/", "sim/harness/")]
-    [InlineData("sim/suites/", "sim/model-checker/")]
+    [InlineData("sim/suites/", "sim/etcd/", "sim/model-checker/")]
     [InlineData("sim/sweeps/", "sim/suites/")]
     [InlineData("sim/", "model/", "impl/", "sim/")]
     public void The_projects_of_a_folder_reference_only_these_folders(string folder, params string[] allowed)

@@ -92,13 +92,16 @@ internal sealed class TestLoadContext(
     /// <summary>Whether the code of any project of a test assembly uses another assembly.</summary>
     public static bool ProjectsReference(string path, string assembly) => ProjectsOf(path)
         .Select(project => Path.Combine(Path.GetDirectoryName(path) ?? "", $"{project}.dll")).Where(File.Exists)
-        .Any(file =>
-        {
-            using var image = new PEReader(File.OpenRead(file));
-            var metadata = image.GetMetadataReader();
-            return metadata.AssemblyReferences.Any(
-                reference => metadata.StringComparer.Equals(metadata.GetAssemblyReference(reference).Name, assembly));
-        });
+        .Any(file => References(file, assembly));
+
+    /// <summary>Whether the code in a file uses an assembly.</summary>
+    public static bool References(string file, string assembly)
+    {
+        using var image = new PEReader(File.OpenRead(file));
+        var metadata = image.GetMetadataReader();
+        return metadata.AssemblyReferences.Any(
+            reference => metadata.StringComparer.Equals(metadata.GetAssemblyReference(reference).Name, assembly));
+    }
 
     /// <summary>Loads a program of the tests again, with all that it needs except the shared frameworks.</summary>
     public Assembly LoadAgain(Assembly program) =>
