@@ -57,6 +57,27 @@ public sealed class CallLimitTests : IAsyncLifetime
         await _app.DisposeAsync();
     }
 
+    /// <summary>After a reset, Kestrel closes the connection if the client's data is more than 5 s late.</summary>
+    [Theory]
+    [InlineData("/etcdserverpb.KV/Put")]
+    [InlineData("/etcdserverpb.Maintenance/Snapshot")]
+    public async Task The_stream_of_a_rejected_call_stays_open_for_the_rest_of_its_request(string path)
+    {
+        using var raw = await RawHttp2.ConnectAsync(new Uri(_app.Urls.First()), default);
+        await raw.SendAsync(RawHttp2.Frame(RawHttp2.Headers, RawHttp2.EndHeaders, 1, RawHttp2.Block(path)), default);
+        await raw.SendAsync(RawHttp2.Frame(RawHttp2.Data, 0, 1, [0, 0x7F, 0, 0, 0, 0]), default);
+        Assert.Contains("grpc-status", await raw.EndAsync(1, default), StringComparison.Ordinal);
+
+        // A call that begins now ends after a reset would have been sent.
+        var status = RawHttp2.Block("/etcdserverpb.Maintenance/Status");
+        await raw.SendAsync(RawHttp2.Frame(RawHttp2.Headers, RawHttp2.EndHeaders, 3, status), default);
+        await raw.SendAsync(RawHttp2.Frame(RawHttp2.Data, RawHttp2.EndStream, 3, new byte[5]), default);
+        while (await raw.ReadAsync(default) is var frame && frame is not (RawHttp2.Headers, 5, 3, _))
+        {
+            Assert.NotEqual(RawHttp2.ResetStream, frame.Type);
+        }
+    }
+
     /// <summary>The service would reject the size first, so these errors show that nothing was parsed.</summary>
     [Theory]
     [InlineData(false)]
