@@ -42,7 +42,7 @@ public sealed class EveryState(ITestOutputHelper output)
         output.WriteLine($"{scope.Bounds}\n{result}");
         if (result.Counterexample is { } found)
         {
-            Assert.Fail(LawAsserts.Pipeline.Report(scope, found).Report);
+            Assert.Fail(LawAsserts.Failures.Report(scope, found).Report);
         }
 
         if (result.FindFlaw(scope) is { } flaw)

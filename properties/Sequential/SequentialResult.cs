@@ -4,6 +4,7 @@ using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Testing;
+using Vigil.Tests.Support;
 
 namespace Vigil.Properties.Sequential;
 
@@ -27,6 +28,13 @@ internal sealed class SequentialResult
     public static SequentialResult Of(SequentialCase test)
     {
         var result = new SequentialResult();
+        result.Failure = PropertyRun.Current.Guard(
+            SequentialProperties.CheckName, test.Size, () => Run(test, result).Failure);
+        return result;
+    }
+
+    private static SequentialResult Run(SequentialCase test, SequentialResult result)
+    {
         var model = new Model.ModelStore { MaxTxnOps = test.Limits.TxnOpsMax };
         if (test.Target == TargetKind.Core)
         {

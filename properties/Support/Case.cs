@@ -43,7 +43,7 @@ internal sealed record Case(Workload Workload, Strategy Strategy, ulong Seed, in
             from test in simpler
             where test.Workload.Size < larger.Workload.Size
             select test with { Seed = test.Seed + (ulong)test.Schedules };
-        return simpler.Concat(reseeded);
+        return simpler.Concat(reseeded).TakeWhile(static _ => !PropertyRun.Current.HasRunaway);
     }
 
     /// <summary>Simulates the workload under each schedule.</summary>
@@ -58,7 +58,8 @@ internal sealed record Case(Workload Workload, Strategy Strategy, ulong Seed, in
         {
             runs.Add(run);
             property.Interleavings.Add(run.Hash);
-            return true;
+            property.HasRunaway |= run.IsRunaway;
+            return !run.IsRunaway;
         });
         property.Operations += result.Coyote?.Operations ?? 0;
         return new Executions(this, runs);

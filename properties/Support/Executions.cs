@@ -7,6 +7,7 @@ using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Reports.Explain;
 using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Testing;
 using Vigil.Sim.Testing.Explain;
 using Vigil.Tests.Support;
 using static Vigil.Sim.Testing.FailureSections;
@@ -58,13 +59,9 @@ internal sealed class Executions(Case test, IReadOnlyList<SuiteRun> runs)
         if (property.ExpectedCheck is null)
         {
             property.DescribeFailure = () => Describe(found, property);
-            if (property.FirstFailure is null)
-            {
-                Console.Error.Write(Found($"{found.Finding}", path: null, property.Command));
-            }
         }
 
-        property.FirstFailure ??= (found.Finding.Law, test.Workload.Size);
+        property.NoteFailure(found.Finding.Law, test.Workload.Size, $"{found.Finding}");
         return false.Label($"{found.Finding}");
     }
 
@@ -72,28 +69,30 @@ internal sealed class Executions(Case test, IReadOnlyList<SuiteRun> runs)
     private string Describe(Failure found, PropertyRun property)
     {
         var setup = found.Run.Setup with { Check = found.Check, Laws = [found.Finding.Law] };
-        var failure = setup.Run(new SiteChooser(found.Run.Choices));
+        var failure = found.Run.IsRunaway ? found.Run : setup.Run(new SiteChooser(found.Run.Choices));
         var needsTest = found.Check is not null;
-        var schedule = Schedule.Of(failure, property.Seed, $"{test.Strategy}") with
-        {
-            Test = needsTest ? property.Command : "",
-        };
-        var pipeline = new FailurePipeline(Repository.Simulator, Save, Announce: static _ => { })
+        var failures = new SuiteFailures(Repository.Simulator, Save, Announce: static _ => { })
         {
             Shrinker = FailureShrinker.Within(ShrinkExecutions) with { KeepsInput = true },
+            Test = needsTest ? property.Command : "",
         };
-        var saved = pipeline.Run(failure, schedule, bySeed: null);
-
+        var saved = failures.Report(failure, property.Seed, $"{test.Strategy}", bySeed: null);
         var replay = needsTest ? property.Command : FailureText.CommandFor($"{saved.Path}", Repository.Simulator);
-        var page = PageWriter.Write(Explanation.Of(saved.Schedule, replay, ranksCauses: false));
 
         // The message of the test already starts with the label of the case.
         var violations = FailureText.Violations(saved.Run).Except([$"{found.Finding}"]);
         return string.Concat(violations.Select(static text => Section("BROKEN", text)))
             + Section("shrunk", $"from {property.FirstFailure?.Size} steps to {test.Workload.Size}")
-            + FailureText.Details(saved.Schedule)
-            + Section("report", LawAsserts.Save($"{property.Name}.html", page))
-            + Section("replay", needsTest ? "" : replay);
+            + FailureText.Details(saved.Run, saved.Schedule)
+            + (failure.IsRunaway ? "" : FailurePipeline.Describe("Writing the page", SavePage))
+            + Section("replay", needsTest ? "" : replay)
+            + saved.Notes;
+
+        string SavePage()
+        {
+            var page = PageWriter.Write(Explanation.Of(saved.Schedule, replay, ranksCauses: false));
+            return Section("report", LawAsserts.Save($"{property.Name}.html", page));
+        }
 
         // Each property has one file, which a later failure replaces.
         string Save(string name, string text) => LawAsserts.Save($"{property.Name}.schedule.json", text);

@@ -15,7 +15,7 @@ namespace Vigil.Properties.Support;
 internal static class LawAsserts
 {
     /// <summary>Saves failures in the repository's folder <c>failures</c>.</summary>
-    public static FailurePipeline Pipeline { get; } = new(Repository.Simulator, Save, Console.Error.Write);
+    public static SuiteFailures Failures { get; } = new(Repository.Simulator, Save, Console.Error.Write);
 
     /// <summary>Fails if a law is violated in a search.</summary>
     /// <param name="setup">What to run.</param>
@@ -67,7 +67,7 @@ internal static class LawAsserts
         {
             var loop = new SearchLoop(options.Strategy, failure.Seed, Executions: 1, TimeProvider.System);
             var search = new SuiteSearch(new Setup(suite) { Scope = scope }, loop);
-            var hasEnded = failure.Report is not null;
+            var hasEnded = failure.Report is { IsRunaway: false };
             if (hasEnded)
             {
                 Check(search, onRun: null);
@@ -94,7 +94,7 @@ internal static class LawAsserts
         var result = search.Run(onRun);
         if (result.Failure is { } failure)
         {
-            Assert.Fail(search.Report(failure, result.Seed, Pipeline).Report);
+            Assert.Fail(search.Report(failure, result.Seed, Failures).Report);
         }
 
         return result.Executions;

@@ -21,6 +21,8 @@ internal static class ExitCodes
     /// <summary>SIGINT or SIGTERM stopped the command. The failures that it had found are saved.</summary>
     public const int Stopped = 4;
 
-    /// <summary>A step didn't finish within <c>--step-seconds</c> of real time.</summary>
+    /// <summary>
+    /// A step didn't finish within <c>--step-seconds</c> of real time, or an execution held too much memory.
+    /// </summary>
     public const int Hung = 5;
 }

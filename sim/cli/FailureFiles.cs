@@ -7,15 +7,21 @@ namespace Vigil.Sim.Cli;
 /// <summary>Stores the schedules of failures.</summary>
 internal static class FailureFiles
 {
-    /// <summary>The pipeline that saves a failure in <c>failures/</c>, and announces it on standard output.</summary>
-    /// <param name="execution">The number of the failing execution in its search, from 1.</param>
-    public static FailurePipeline PipelineFor(int execution)
-    {
-        return new FailurePipeline(ThisProgram.Anywhere, Save, Announce) { Shield = Termination.Shield };
+    /// <summary>Saves a failure in <c>failures/</c>, and announces it on standard output.</summary>
+    public static SuiteFailures OfSuites { get; } =
+        new(ThisProgram.Anywhere, Save, Console.Write) { Shield = Termination.Shield };
 
-        void Announce(string found) => Console.Write(string.Create(
-            CultureInfo.InvariantCulture,
-            $"A property was violated in execution {execution}.\n{found}Shrinking the failure …\n\n"));
+    /// <summary>Saves, shrinks and prints a failure.</summary>
+    /// <param name="execution">The number of the failing execution in its search, from 1.</param>
+    /// <param name="report">Takes the failure through its steps.</param>
+    /// <returns>The exit code.</returns>
+    public static int Print(int execution, Func<SuiteFailures, SavedFailure> report)
+    {
+        Console.WriteLine(
+            string.Create(CultureInfo.InvariantCulture, $"A property was violated in execution {execution}."));
+        var failure = report(OfSuites);
+        Console.Write(failure.Report);
+        return failure.Run.IsRunaway ? ExitCodes.Hung : ExitCodes.Broken;
     }
 
     /// <summary>Writes a schedule to a new file.</summary>

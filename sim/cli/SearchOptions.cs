@@ -105,7 +105,7 @@ internal static class SearchOptions
     public static string? ReadMutant(ParseResult parsed)
     {
         var name = parsed.GetValue(Mutant) ?? "";
-        if (name.Length == 0 || DeliberateBugs.OfSweep(name) is not null)
+        if (DeliberateBugs.CanSweep(name))
         {
             return name;
         }

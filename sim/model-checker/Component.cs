@@ -1,6 +1,7 @@
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.ModelChecking.Hashing;
+using Vigil.Sim.Testing.Hosting;
 
 namespace Vigil.Sim.Harness.ModelChecking;
 
@@ -90,7 +91,7 @@ internal sealed class Component<TInput, TOutput, TView> : IComponent
         {
             var actor = Rebuild(path.Earlier);
             var outputs = actor.Outputs = [];
-            actor.Apply(path.Last);
+            Watchdog.Guard(() => actor.Apply(path.Last));
             actor.Outputs = null;
             return (addsState ? NumberOf(actor, path) : _numbers.Find(_hasher.Hash(actor.State)), [.. outputs]);
         }

@@ -147,7 +147,9 @@ internal sealed record TestSearch(ScheduleOptions Options)
         {
             var schedule = SimulationSchedule.Read(failure.Schedule) with { Test = label };
             var text = failure.Tell(
-                Settings.SavePage(schedule, found.Page), Settings.Save(schedule), PasteSeed(result.Seeds));
+                FailurePipeline.Describe("Writing the page", () => Settings.SavePage(schedule, found.Page)),
+                FailurePipeline.Describe("Saving", () => Settings.Save(schedule)),
+                PasteSeed(result.Seeds));
             Settings.DeleteUnshrunk(label);
             throw new ControlledTestFailedException(text + remarks, found.StackTrace);
         }

@@ -5,7 +5,6 @@ using Vigil.Sim.Engine.Determinism;
 using Vigil.Sim.Harness.Checks.History;
 using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Harness.Workloads;
-using Vigil.Sim.Testing.Hosting;
 
 namespace Vigil.Sim.Harness.Suites;
 
@@ -49,19 +48,12 @@ internal sealed record Setup(Suite Suite)
     public SuiteRun Run(IChooser chooser, RunOptions options = default)
     {
         using var bug = Mutant.SwitchOn();
-        Watchdog.Announce(new RunningSetup(this, chooser));
         return Suite.Run(this, chooser, options);
     }
 
     /// <summary>Whether a violation of a law counts as a failure.</summary>
     public bool Counts(string law) => Laws.Count == 0 || Laws.Contains(law);
 }
-
-/// <summary>The subject of a step that hangs.</summary>
-/// <param name="Setup">What is running.</param>
-/// <param name="Chooser">Makes its choices.</param>
-/// <param name="WorkloadChoices">See <see cref="SuiteRun.WorkloadChoices"/>.</param>
-internal sealed record RunningSetup(Setup Setup, IChooser Chooser, int WorkloadChoices = 0);
 
 /// <summary>A check that a property applies to the history of each execution.</summary>
 /// <param name="Name">Its name, which reports show in place of a law.</param>

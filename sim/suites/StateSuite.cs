@@ -1,6 +1,5 @@
 using System.Globalization;
 using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Determinism;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.ModelChecking;
 using Vigil.Sim.Harness.ModelChecking.Hashing;
@@ -46,9 +45,8 @@ internal sealed record StateSuite() : Suite("States")
     public override bool HasScope(string name) => FindScope(name) is not null;
 
     /// <inheritdoc/>
-    public override SuiteRun Run(Setup setup, IChooser chooser, RunOptions options) => options.ChecksDeterminism
-        ? DeterminismCheck.Run((choices, _) => Run(setup, choices), chooser, options.Seed ?? 0)
-        : Run(setup, new ChoiceStream(chooser));
+    public override SuiteRun Run(Setup setup, IChooser chooser, RunOptions options) =>
+        Run((choices, _) => SuiteRun.Guard(setup, choices, options.Seed, () => Run(setup, choices)), chooser, options);
 
     private static SuiteRun Run(Setup setup, ChoiceStream choices)
     {

@@ -1,4 +1,5 @@
 using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine.Determinism;
 
 namespace Vigil.Sim.Harness.Suites;
 
@@ -43,6 +44,12 @@ internal abstract record Suite(string Name)
 
     /// <inheritdoc/>
     public sealed override string ToString() => Name;
+
+    /// <summary>Runs an execution, and repeats it if it passes and the options ask for that.</summary>
+    protected static SuiteRun Run(Func<ChoiceStream, StepTrace?, SuiteRun> run, IChooser chooser, RunOptions options) =>
+        options.ChecksDeterminism
+            ? DeterminismCheck.Run(run, chooser, options.Seed ?? 0, static first => first.Failure is not null)
+            : run(new ChoiceStream(chooser), null);
 }
 
 /// <summary>What to do besides running an execution. No option changes the execution.</summary>

@@ -1,10 +1,11 @@
+using Vigil.Seams;
 using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Determinism;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Engine.Schedules;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Testing;
+using Vigil.Sim.Testing.Hosting;
 
 namespace Vigil.Sim.Harness.Suites;
 
@@ -47,8 +48,11 @@ internal sealed record SuiteRun(Setup Setup, IReadOnlyList<Choice> Choices, ulon
     /// <summary>The messages for the HTML page of a suite with workloads; recorded with the trace.</summary>
     public MessageLog? Messages { get; init; }
 
-    /// <summary>The first violation that counts in this setup; null if there is none.</summary>
-    public Finding? Failure => Findings.FirstOrDefault(finding => Setup.Counts(finding.Law));
+    /// <summary>The first violation that counts in this setup; null if there is none. A runaway always does.</summary>
+    public Finding? Failure => Findings.FirstOrDefault(finding => IsRunaway || Setup.Counts(finding.Law));
+
+    /// <inheritdoc/>
+    public bool IsRunaway => Findings is [{ Key: Broken.Runaway }];
 
     /// <summary>Whether all laws held, including laws that do not count in this setup.</summary>
     public bool Holds => Findings.Count == 0;
@@ -62,19 +66,31 @@ internal sealed record SuiteRun(Setup Setup, IReadOnlyList<Choice> Choices, ulon
     /// <summary>Runs the same input and choices with the seeded bug off.</summary>
     public SuiteRun RepeatWithoutMutant() => (Setup with { Mutant = default }).Run(new SiteChooser(ScheduleChoices));
 
-    /// <summary>Whether an exception is a failure of the execution, and does not abort the search.</summary>
-    public static bool IsFailure(Exception thrown) => thrown is not
-        (OutOfMemoryException or ThreadInterruptedException or ReplayDivergedException or NotDeterministicException);
-
-    /// <summary>An execution that an exception ended before its laws were checked.</summary>
-    public static SuiteRun Crashed(Setup setup, ChoiceStream choices, Exception thrown)
+    /// <summary>Runs an execution under the watchdog. An exception that ends the execution is its failure.</summary>
+    public static SuiteRun Guard(Setup setup, ChoiceStream choices, ulong? seed, Func<SuiteRun> execute)
     {
-        var finding = new Finding(Law.InvariantHeld.Name, ExceptionText.Of(thrown), Law.InvariantHeld.Guarantee)
+        SuiteRun? run = null;
+        try
+        {
+            Watchdog.Guard(() => run = execute(), choices, seed);
+            return run ?? throw Invariant.Unreachable("The execution did not run.");
+        }
+        catch (Exception thrown) when (thrown is not (OutOfMemoryException or ReplayDivergedException))
+        {
+            return Crashed(setup, choices, thrown);
+        }
+    }
+
+    private static SuiteRun Crashed(Setup setup, ChoiceStream choices, Exception thrown)
+    {
+        var runaway = thrown as RunawayException;
+        var message = runaway?.Message ?? ExceptionText.Of(thrown);
+        var finding = new Finding(Law.InvariantHeld.Name, message, Law.InvariantHeld.Guarantee)
         {
             Key = thrown.GetType().Name,
         };
         var end = TraceLine.OfBreak(at: null, thrown.Message);
-        return new SuiteRun(setup, choices.Made, choices.Hash, [finding])
+        return new SuiteRun(setup, runaway?.Choices ?? choices.Made, choices.Hash, [finding])
         {
             Trace = [($"{end}", true)],
             Events = [end],

@@ -40,7 +40,7 @@ internal sealed record TestSuite(string Name, Func<SimWorld, Task> Test, IReadOn
     {
         var recorder = options.KeepsTrace ? new TraceRecorder { FormatPayload = MessageFormat.OfPayload } : null;
         var report = TestExecution.Run(RunTestAsync, chooser, Bounds, recorder, seed: options.Seed);
-        if (options.ChecksDeterminism)
+        if (options.ChecksDeterminism && report.Broken is null)
         {
             var again = TestExecution.Run(RunTestAsync, new ReplayChooser(report.Choices, isStrict: true), Bounds);
             if (again.Hash != report.Hash)
@@ -74,6 +74,7 @@ internal sealed record TestSuite(string Name, Func<SimWorld, Task> Test, IReadOn
     {
         var (law, message) = broken switch
         {
+            { Key: Broken.Runaway } => (Law.InvariantHeld.Name, broken.Message),
             { Exception: BrokenException check } => (OwnLaws[0], check.Message),
             { Exception: { } thrown } => (Law.InvariantHeld.Name, broken.Message + ExceptionText.DetailsOf(thrown)),
             { Key: Broken.Deadlock or Broken.StepLimit } => (VigilCluster.Progress, broken.Message),

@@ -4,7 +4,6 @@ using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Workloads;
-using Vigil.Sim.Testing.Hosting;
 
 namespace Vigil.Sim.Harness.Suites;
 
@@ -31,9 +30,8 @@ internal sealed record WorkloadSuite(string Name, IReadOnlyDictionary<string, Wo
         members.Count > 0 && Limits[""].Members.Count == 0 ? $"the suite {Name} has no clusters." : null;
 
     /// <inheritdoc/>
-    public override SuiteRun Run(Setup setup, IChooser chooser, RunOptions options) => options.ChecksDeterminism
-        ? DeterminismCheck.Run((choices, steps) => Run(setup, choices, options, steps), chooser, options.Seed ?? 0)
-        : Run(setup, new ChoiceStream(chooser), options, steps: null);
+    public override SuiteRun Run(Setup setup, IChooser chooser, RunOptions options) =>
+        Run((choices, steps) => Run(setup, choices, options, steps), chooser, options);
 
     private SuiteRun Run(Setup setup, ChoiceStream choices, RunOptions options, StepTrace? steps)
     {
@@ -41,17 +39,8 @@ internal sealed record WorkloadSuite(string Name, IReadOnlyDictionary<string, Wo
         var workloadChoices = choices.Made.Count;
         var log = options.KeepsTrace ? new MessageLog() : null;
         setup = setup with { Workload = workload };
-        Watchdog.Announce(new RunningSetup(setup, choices.Chooser, workloadChoices));
-        SuiteRun run;
-        try
-        {
-            run = Check(setup, Execution.Run(workload, choices, setup.Mutant, log, steps, options.Seed), log);
-        }
-        catch (Exception thrown) when (SuiteRun.IsFailure(thrown))
-        {
-            run = SuiteRun.Crashed(setup, choices, thrown);
-        }
-
+        var run = SuiteRun.Guard(setup, choices, options.Seed, () =>
+            Check(setup, Execution.Run(workload, choices, setup.Mutant, log, steps, options.Seed), log));
         return run with { WorkloadChoices = workloadChoices, Steps = workload.Size };
     }
 

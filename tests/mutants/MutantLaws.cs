@@ -77,7 +77,8 @@ public sealed class MutantLaws(ITestOutputHelper output)
         var replay = ReplayResult.Of(schedule);
         var report = Assert.IsType<ExecutionReport>(replay.Report.Report);
         Assert.DoesNotContain("Answered is violated", HistoryTrace.Write(report)[^1], StringComparison.Ordinal);
-        Assert.Matches(@"\n  > +\d+  check +Answered is violated\n\n", FailureText.Details(replay.Schedule));
+        Assert.Matches(
+            @"\n  > +\d+  check +Answered is violated\n\n", FailureText.Details(replay.Report, replay.Schedule));
     }
 
     [Fact]

@@ -121,8 +121,8 @@ public sealed class PipelineTests(ITestOutputHelper output)
         }
 
         var files = new List<string>();
-        var pipeline = new FailurePipeline("vigil-sim", Save, Announce: static _ => { });
-        return new Outcome(files, search.Report(result.Failure, result.Seed, pipeline));
+        var failures = new SuiteFailures("vigil-sim", Save, Announce: static _ => { });
+        return new Outcome(files, search.Report(result.Failure, result.Seed, failures));
 
         string Save(string name, string text)
         {

@@ -101,7 +101,7 @@ public sealed class StateSearchMutantTests
         var found = scope.CreateSpace().Search(new StateSearchOptions()).Counterexample;
 
         Assert.True(found is not null, $"The scope {name} does not find {bug}.");
-        var pipeline = new FailurePipeline("vigil-sim", Save: static (file, _) => file, Announce: static _ => { });
+        var pipeline = new SuiteFailures("vigil-sim", Save: static (file, _) => file, Announce: static _ => { });
         return pipeline.Report(scope, found, new ActiveMutant(bug));
     }
 

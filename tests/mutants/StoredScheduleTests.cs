@@ -77,6 +77,19 @@ public sealed class StoredScheduleTests
         Assert.Equal(ReplayResultKind.Exact, ReplayResult.Of(Schedule.Read(replay.Schedule.Write())).Kind);
     }
 
+    /// <summary>One test, because the cases of a theory would share one core.</summary>
+    [Fact]
+    public void Every_stored_schedule_has_a_page()
+    {
+        var paths = new[] { OfMutants, CorpusTests.Folder }.SelectMany(static folder => Directory.GetFiles(folder));
+        Assert.Empty(paths.AsParallel().Select(FindError).OfType<string>().ToList());
+
+        static string? FindError(string path) =>
+            Record.Exception(() => Explained.Of(Schedule.Read(File.ReadAllText(path))).Page) is { } error
+                ? $"{Path.GetFileName(path)}: {error}"
+                : null;
+    }
+
     /// <summary>Fails unless a stored schedule is a valid regression test.</summary>
     internal static void AssertValid(Schedule schedule, string folder)
     {

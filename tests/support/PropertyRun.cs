@@ -4,6 +4,7 @@ using Vigil.Sim.FsCheck;
 using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Testing;
 using Vigil.Sim.Testing.Hosting;
 using Xunit.Sdk;
 
@@ -44,8 +45,11 @@ internal sealed class PropertyRun(SeededRun seeded)
     /// </summary>
     public required string? ExpectedCheck { get; init; }
 
-    /// <summary>The check and the size of the first case that failed; null while none has.</summary>
-    public (string Check, int Size)? FirstFailure { get; set; }
+    /// <summary>The first case that failed; null while none has.</summary>
+    public (string Check, int Size, string Message)? FirstFailure { get; private set; }
+
+    /// <summary>Whether the watchdog has aborted an execution. Shrinking then ends, since each takes as long.</summary>
+    public bool HasRunaway { get; set; }
 
     /// <summary>The command that repeats this run, in any shell and folder.</summary>
     public string Command => seeded.Command;
@@ -62,17 +66,22 @@ internal sealed class PropertyRun(SeededRun seeded)
     /// <param name="bug">The deliberate bug to switch on; empty for none.</param>
     /// <param name="expectedCheck">See <see cref="ExpectedCheck"/>.</param>
     /// <param name="log">Receives the inputs; required only for a verbose property.</param>
+    /// <param name="limits">The time of a step and the memory of an execution; null for the defaults.</param>
     /// <returns>Its output, its failure or null, and the shrunk input. A tuple can cross load contexts.</returns>
     public static async Task<PropertyResult> RunAsync(
-        MethodInfo property, object[] arguments, string bug, string? expectedCheck = null, TestOutputHelper? log = null)
+        MethodInfo property,
+        object[] arguments,
+        string bug,
+        string? expectedCheck = null,
+        TestOutputHelper? log = null,
+        (TimeSpan StepTime, long Bytes)? limits = null)
     {
         var type = property.ReflectedType ?? throw new ArgumentException("It is in no class.", nameof(property));
         if (bug.Length > 0 && MutantSwitch.Find() is not { Names.Count: > 0 }
             && AssemblyLoadContext.GetLoadContext(type.Assembly) == AssemblyLoadContext.Default)
         {
-            return await Reloaded(typeof(PropertyRun), nameof(RunAsync))
-                .CreateDelegate<Func<MethodInfo, object[], string, string?, TestOutputHelper?, Task<PropertyResult>>>()
-                .Invoke(Reloaded(type, property.Name), arguments, bug, expectedCheck, log);
+            return await (Task<PropertyResult>)Reloaded(typeof(PropertyRun), nameof(RunAsync))
+                .Invoke(null, [Reloaded(type, property.Name), arguments, bug, expectedCheck, log, limits])!;
         }
 
         var settings = TestSettings.OfProcess();
@@ -81,12 +90,60 @@ internal sealed class PropertyRun(SeededRun seeded)
         {
             SeedVariable = TestVariables.Seed,
             Variables = Budget.VariablesFor(bug),
+            Limits = limits is var (stepTime, bytes) ? new(stepTime) { Bytes = bytes } : null,
         };
         var run = new PropertyRun(seeded) { Bug = bug, ExpectedCheck = expectedCheck };
         Running.Value = run;
         using var switchedOn = DeliberateBugs.Activate(bug, SuiteCatalog.Server).SwitchOn();
         var (output, failure) = await seeded.RunAsync(arguments, log ?? new TestOutputHelper());
+
+        // FsCheck counts an exception in a smaller case as the failure.
+        if (run.FirstFailure is var (check, _, message) && failure?.Contains(check, StringComparison.Ordinal) != true)
+        {
+            failure = FailureSections.Section("BROKEN", message) + failure;
+        }
+
         return (output + run.DescribeTotals(), failure, seeded.FailingInput);
+    }
+
+    /// <summary>Notes a case that has failed. The first one is printed at once, unless the test expects it.</summary>
+    /// <param name="check">The name of the check.</param>
+    /// <param name="size">The size of the case.</param>
+    /// <param name="message">The violation, which starts with the name of the check and a colon.</param>
+    public void NoteFailure(string check, int size, string message)
+    {
+        if (FirstFailure is null && ExpectedCheck is null)
+        {
+            seeded.Announce(message);
+        }
+
+        FirstFailure ??= (check, size, message);
+    }
+
+    /// <summary>Runs a case that is not part of a suite under the watchdog.</summary>
+    /// <param name="check">The name of the check.</param>
+    /// <param name="size">The size of the case.</param>
+    /// <param name="run">Runs the case, and returns its violation or null.</param>
+    /// <returns>The violation; null if the case passes. A runaway doesn't replace an earlier failure.</returns>
+    public string? Guard(string check, int size, Func<string?> run)
+    {
+        string? failure = null;
+        try
+        {
+            Watchdog.Guard(() => failure = HasRunaway ? null : run());
+        }
+        catch (RunawayException runaway)
+        {
+            HasRunaway = true;
+            failure = FirstFailure is null ? runaway.Message : null;
+        }
+
+        if (failure is not null)
+        {
+            NoteFailure(check, size, $"{check}: {failure}");
+        }
+
+        return failure;
     }
 
     private static MethodInfo Reloaded(Type type, string method) =>

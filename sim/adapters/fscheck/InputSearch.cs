@@ -8,10 +8,12 @@ using Vigil.Sim.Testing;
 namespace Vigil.Sim.FsCheck;
 
 /// <summary>Finds and shrinks a failing input, and records the path to it for <see cref="InputReplay"/>.</summary>
-internal sealed class InputSearch(MethodInfo property, int? executions, ulong seed) : PropertyPass(property, executions)
+internal sealed class InputSearch(MethodInfo property, int? executions, ulong seed, Action<string> announce)
+    : PropertyPass(property, executions)
 {
     private readonly ConcurrentDictionary<Exception, int> _failedChecks = new();
     private ulong _searchSeed = seed;
+    private bool _hasRunaway;
     private int _checks;
     private int _firstCheckOfInput;
     private int _firstCheckOfNextInput;
@@ -46,10 +48,23 @@ internal sealed class InputSearch(MethodInfo property, int? executions, ulong se
     protected override SimulationResult OnCheck(Func<SimWorld, Task> test, SimulationOptions options)
     {
         var index = Interlocked.Increment(ref _checks) - 1;
-        var result = Search(test, options, _searchSeed);
+
+        // Each further runaway would take as long, so the remaining smaller inputs pass without an execution.
+        var skipped = new CancellationToken(canceled: true);
+        var result = Search(test, _hasRunaway ? options with { Stop = skipped } : options, _searchSeed);
         if (result.Failure is not { } failure)
         {
             return result;
+        }
+
+        _hasRunaway = failure.Report is null or { IsRunaway: true };
+        if (_failedChecks.IsEmpty)
+        {
+            announce(failure.Message);
+        }
+        else if (_hasRunaway)
+        {
+            return result with { Failure = null };
         }
 
         var exception = new SimulationFailedException(failure);

@@ -32,7 +32,7 @@ internal sealed class SeededRun
         _executions = settings.ReadExecutions();
         _recorded = settings.Load(Name);
         Seed = _recorded?.Seed ?? settings.ReadSeed() ?? SeededPropertyAttribute.Of(property).Seed;
-        _search = new InputSearch(property, _executions, Seed);
+        _search = new InputSearch(property, _executions, Seed, Announce);
     }
 
     /// <summary>Gets the run of the property that is being checked.</summary>
@@ -51,8 +51,15 @@ internal sealed class SeededRun
     /// <summary>Gets additional variables that the printed commands set, each as NAME=value.</summary>
     public IReadOnlyList<string> Variables { get; init; } = [];
 
+    /// <summary>Gets the limits of all executions; null to leave them to each search.</summary>
+    public ExecutionLimits? Limits { get; init; }
+
     /// <summary>Gets the command that repeats this run in any shell and folder.</summary>
-    public string Command => CommandWith($"{SeedVariable}=0x{Seed:x}");
+    public string Command => TestSettings.Paste(
+        AppContext.BaseDirectory, Name, treeNode: null, [$"{SeedVariable}=0x{Seed:x}", .. OtherVariables]);
+
+    private string[] OtherVariables =>
+        _executions is { } count ? [$"{TestSettings.ExecutionsVariable}={count}", .. Variables] : [.. Variables];
 
     /// <summary>Gets the classes that must have a minimum share of the inputs.</summary>
     public RequiredShares Shares { get; } = new();
@@ -87,7 +94,7 @@ internal sealed class SeededRun
             // FsCheck blocks on asynchronous properties, which could deadlock in xunit's synchronization context.
             return await Task.Run(() => Replay(config, instance) is { } failure
                 ? ("", failure)
-                : Search(config, instance));
+                : SearchWithinLimits(config, instance));
         }
         catch (TargetInvocationException thrown) when (thrown.InnerException is { } generatorError)
         {
@@ -98,6 +105,9 @@ internal sealed class SeededRun
             await (lifetime?.DisposeAsync() ?? Task.CompletedTask);
         }
     }
+
+    /// <summary>Prints the first failure of the property, before FsCheck shrinks it.</summary>
+    public void Announce(string failure) => Console.Error.Write(Found($"{Name}: {failure}", Seed) + BySeed(Command));
 
     /// <summary>Combines the attributes of the method, its classes and its assembly, as FsCheck does.</summary>
     private Config ReadConfig(TestOutputHelper log)
@@ -142,6 +152,19 @@ internal sealed class SeededRun
         return replay.Failure is { } failure ? SaveAndReport(failure, input) : null;
     }
 
+    private (string Output, string? Failure) SearchWithinLimits(Config config, object? instance)
+    {
+        if (Limits is null)
+        {
+            return Search(config, instance);
+        }
+
+        (string, string?) result = default;
+        return Watchdog.Run(Limits, () => result = Search(config, instance)) is { } hung
+            ? ("", Report(hung.Message))
+            : result;
+    }
+
     private (string Output, string? Failure) Search(Config config, object? instance)
     {
         var result = _search.Run(config, instance);
@@ -157,7 +180,9 @@ internal sealed class SeededRun
         var output = $"Input {data.NumberOfTests} failed. Shrink steps: {data.NumberOfShrinks}.\n"
             + Section("original", _search.Format(original));
         var exception = ((Outcome.Failed)outcome).Item;
-        var description = _search.DescribeFinal?.Invoke() is { } text ? $"\n{text.TrimEnd()}\n" : "";
+        var description = _search.DescribeFinal is { } describe
+            ? $"\n{FailurePipeline.Describe("Describing the failure", describe).TrimEnd()}\n"
+            : "";
         var failure = _search.FindCheck(exception) is { } check
             ? ShrinkSchedule(config, instance, check.Failure, _search.Record(failed, check)) + description
             : Report(DescribeCause(data, exception), Section("input", _search.Format(shrunk)) + description);
@@ -167,17 +192,19 @@ internal sealed class SeededRun
     private string ShrinkSchedule(Config config, object? instance, SimulationFailure found, PropertyInput input)
     {
         var replay = new InputReplay(_property, _executions, input, found.Schedule, Shrink);
-        var shrunk = replay.TryRun(config, instance) ? replay.Failure : null;
-        return SaveAndReport(shrunk ?? found with { IsDeterministic = false }, input);
+        var shrunk = found.Then(
+            "Shrinking",
+            _ => (replay.TryRun(config, instance) ? replay.Failure : null) ?? found with { IsDeterministic = false });
+        return SaveAndReport(shrunk, input);
 
         SimulationFailure Shrink(Func<SimWorld, Task> test, SimulationOptions options)
         {
-            // An execution that hangs has no report. If one hangs during shrinking, the original failure is kept.
+            // An abandoned execution has no report. If one hangs during shrinking, the original failure is kept.
             var smallest = found;
             if (found.Report is { } report)
             {
                 Watchdog.Run(
-                    options.StepTimeMax,
+                    new(options.StepTimeMax),
                     () => smallest = TestFailures.Shrink(report, found.Seed, options, test, found.Execution));
             }
 
@@ -188,14 +215,7 @@ internal sealed class SeededRun
     private string SaveAndReport(SimulationFailure failure, PropertyInput input)
     {
         var schedule = failure.Schedule with { Test = Name, Seed = Seed, Input = input };
-        failure = failure with { Seed = Seed, Schedule = schedule };
-        if (failure.IsDeterministic)
-        {
-            var path = _settings.SaveSchedule(schedule);
-            failure = failure with { Commands = [CommandWith($"{TestSettings.ScheduleVariable}={path}"), Command] };
-        }
-
-        return (failure with { PagePath = _settings.SavePage(schedule, failure.ToPage()) }).ToString();
+        return _settings.Save(failure with { Seed = Seed, Schedule = schedule }, Command, OtherVariables).ToString();
     }
 
     private static string DescribeCause(TestData data, Exception exception)
@@ -209,11 +229,4 @@ internal sealed class SeededRun
 
     private string Report(string problem, string details = "") =>
         $"{Section("BROKEN", problem)}\n{Section("seed", $"0x{Seed:x}")}{details}{BySeed(Command)}";
-
-    private string CommandWith(string variable)
-    {
-        string[] executions = _executions is { } count ? [$"{TestSettings.ExecutionsVariable}={count}"] : [];
-        return TestSettings.Paste(
-            AppContext.BaseDirectory, Name, treeNode: null, [variable, .. executions, .. Variables]);
-    }
 }

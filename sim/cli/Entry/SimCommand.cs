@@ -10,6 +10,8 @@ using Vigil.Sim.Cli.Run;
 using Vigil.Sim.Cli.Score;
 using Vigil.Sim.Cli.Sweeps;
 using Vigil.Sim.Engine.Determinism;
+using Vigil.Sim.Testing;
+using Vigil.Sim.Testing.Hosting;
 
 namespace Vigil.Sim.Cli.Entry;
 
@@ -52,6 +54,11 @@ internal static class SimCommand
         {
             await Console.Error.WriteLineAsync(leak.Message);
             return ExitCodes.Diverged;
+        }
+        catch (RunawayException runaway)
+        {
+            Console.Write(FailureSections.Abandoned(runaway));
+            return ExitCodes.Hung;
         }
         catch (Exception failure)
         {

@@ -93,7 +93,7 @@ internal static class ExhaustCommand
             }
 
             var mutant = parsed.GetValue(Mutant) ?? "";
-            var mutants = mutant.Length == 0 ? new ActiveMutant("") : DeliberateBugs.OfSweep(mutant)?.Setup.Mutant;
+            ActiveMutant? mutants = DeliberateBugs.CanSweep(mutant) ? DeliberateBugs.SetupFor(mutant, []).Mutant : null;
             var searched = stateScopes
                 .Where(scope => mutant.Length == 0 || ScopeBugs.Find(scope, mutant) is not null)
                 .ToList();

@@ -28,7 +28,7 @@ internal sealed class StateRun(IStateScope scope, int? maxStates)
         var (result, time) = Search(mutant);
         if (result.Counterexample is { } found)
         {
-            var saved = FailureFiles.PipelineFor(execution: 1).Report(scope, found, mutant);
+            var saved = FailureFiles.OfSuites.Report(scope, found, mutant);
             Console.WriteLine($"  a property was violated after {result}, {time}\n\n{saved.Report}");
             return ExitCodes.Broken;
         }

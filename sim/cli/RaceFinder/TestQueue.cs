@@ -89,8 +89,10 @@ internal sealed class TestQueue(int count, TestSeeds? seeds)
                 unshrunk = (TestVerdict.SaveSchedule(test, found.Schedule), seeds.CommandFor(test, found.Seeds));
                 lock (_gate)
                 {
-                    Console.Error.Write((IsTerminal ? "\r\e[K" : "") + FailureSections.Found(
-                        $"{test}: {found.Message.Split('\n')[0]}", unshrunk.Path, unshrunk.BySeed));
+                    Console.Error.Write((IsTerminal ? "\r\e[K" : "")
+                        + FailureSections.Section("found", $"{test}: {found.Message.Split('\n')[0]}")
+                        + FailureSections.Section("saved", unshrunk.Path ?? "")
+                        + FailureSections.BySeed(unshrunk.BySeed));
                 }
             }
 

@@ -4,6 +4,8 @@ using Vigil.Sim.Cli.RaceFinder;
 using Vigil.Sim.Control.Workers;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Reports.Explain;
+using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Testing;
 using Vigil.Sim.Testing.Explain;
 
 namespace Vigil.Sim.Cli.Run;
@@ -77,6 +79,7 @@ internal static class ExplainCommand
     private static int Write(string path, string page, ReplayResult found, bool ranks)
     {
         Console.Write(RecordedSchedule.Describe(path, found));
+        Print(found.Report);
         var replay = FailureText.CommandFor(Path.GetFullPath(path), ThisProgram.Anywhere);
         var data = Explanation.Of(found.Schedule, replay, ranks, NewProgress());
         var html = PageWriter.Write(data);
@@ -85,27 +88,17 @@ internal static class ExplainCommand
             return ExitCodes.Unusable;
         }
 
-        Print(data);
+        Console.Write(FailureSections.Section("cause", data.Cause?.Text ?? ""));
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture, $"report    {page} ({data.Moments.Count} steps, {html.Length / 1024} KiB)"));
         return found.Report.Holds ? ExitCodes.Held : ExitCodes.Broken;
     }
 
-    private static void Print(PageData data)
+    private static void Print(SuiteRun run)
     {
-        if (data.Violations.Count == 0)
-        {
-            Console.WriteLine("All properties passed.");
-            return;
-        }
-
-        Console.WriteLine($"BROKEN  {data.Violations[0].Law}: {data.Violations[0].Guarantee}".TrimEnd());
-        Console.WriteLine($"        {data.Violations[0].Message}");
-        Console.WriteLine();
-        if (data.Cause is { } cause)
-        {
-            Console.WriteLine($"cause     {cause.Text}");
-        }
+        Console.WriteLine(run.Holds
+            ? "All properties passed."
+            : FailureSections.Section("BROKEN", FailureText.Violations(run).First()));
     }
 
     /// <summary>Reports progress periodically once the search has taken a while.</summary>

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Globalization;
-using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Search.Guided;
 using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies;
@@ -63,10 +62,9 @@ internal static class GuidedRun
             var again = $"{ThisProgram.Anywhere} run --guided --seed 0x{loop.Seed:x} -n {executions}"
                 + (name.Length > 0 ? $" --mutant {name}" : "")
                 + string.Concat(files.Select(static file => $" --corpus {Shell.Quote(Path.GetFullPath(file))}"));
-            var found = Schedule.Of(failure, loop.Seed, Name);
-            Console.Write(FailureFiles.PipelineFor(executions).Run(failure, found, again).Report);
+            var exitCode = FailureFiles.Print(executions, failures => failures.Report(failure, loop.Seed, Name, again));
             Console.Write(FailureSections.Section("input", $"{input}"));
-            return ExitCodes.Broken;
+            return exitCode;
         }
 
         Print(result, CoveredLine.Of(search.Coverage), isVerbose);

@@ -47,6 +47,12 @@ internal static class RecordedSchedule
                 ? Progress.Show(ReplayRule.MaxAttempts, Attempts, onProgress =>
                     ReplayResult.Of(schedule, onProgress: done => onProgress(done, 0)))
                 : ReplayResult.Of(schedule, maxExecutions: 0);
+            if (replay.Report.IsRunaway)
+            {
+                Console.Write(FailureText.Write(replay.Report, schedule, from: 0, path, ThisProgram.Anywhere));
+                return ExitCodes.Hung;
+            }
+
             if (replay.Fits || maySearch)
             {
                 return then(replay);

@@ -29,11 +29,8 @@ internal sealed class SearchRun(ParseResult parsed, IReadOnlyList<SuiteSearch> s
     /// <param name="seed">Its seed.</param>
     /// <param name="execution">Its number, from 1.</param>
     /// <returns>The exit code.</returns>
-    public static int Report(SuiteSearch search, SuiteRun failure, ulong seed, int execution)
-    {
-        Console.Write(search.Report(failure, seed, FailureFiles.PipelineFor(execution)).Report);
-        return ExitCodes.Broken;
-    }
+    public static int Report(SuiteSearch search, SuiteRun failure, ulong seed, int execution) =>
+        FailureFiles.Print(execution, failures => search.Report(failure, seed, failures));
 
     /// <summary>Runs the searches.</summary>
     /// <returns>The exit code.</returns>

@@ -3,6 +3,7 @@ using System.Globalization;
 using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Harness.Scoring;
 using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Testing.Hosting;
 
 namespace Vigil.Sim.Cli.Score;
 
@@ -62,7 +63,9 @@ internal static class ScoreWorkerCommand
         {
             try
             {
-                trial.Run(int.Parse(id, CultureInfo.InvariantCulture), key, pulse, Print);
+                // The parent bounds this whole process, because a mutant can also overflow the stack.
+                var number = int.Parse(id, CultureInfo.InvariantCulture);
+                Watchdog.Run(new(StepTime: TimeSpan.Zero), () => trial.Run(number, key, pulse, Print));
             }
             catch (OutOfMemoryException)
             {

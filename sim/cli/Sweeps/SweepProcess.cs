@@ -40,8 +40,8 @@ internal static class SweepProcess
         Write();
         Progress.Show(part.Executions, onProgress =>
         {
-            var pipeline = new FailurePipeline(ThisProgram.Anywhere, Save, Console.Error.Write);
-            ShardSweep.Run(part, pipeline, () => GoOn(onProgress), stop);
+            var failures = new SuiteFailures(ThisProgram.Anywhere, Save, Console.Error.Write);
+            ShardSweep.Run(part, failures, () => GoOn(onProgress), stop);
             return part;
         });
         Write();

@@ -9,13 +9,20 @@ internal static class DeterminismCheck
     /// <param name="run">Runs the execution once, and adds each step to the trace.</param>
     /// <param name="chooser">The chooser of the first run.</param>
     /// <param name="seed">The execution's seed, for the error message.</param>
+    /// <param name="hasFailed">Selects results that are not repeated, so that no error replaces a failure.</param>
     /// <returns>The result of the first run.</returns>
     /// <exception cref="NotDeterministicException">The second run differed.</exception>
-    public static T Run<T>(Func<ChoiceStream, StepTrace, T> run, IChooser chooser, ulong seed)
+    public static T Run<T>(
+        Func<ChoiceStream, StepTrace, T> run, IChooser chooser, ulong seed, Predicate<T>? hasFailed = null)
     {
         var (first, second) = (new StepTrace(), new StepTrace());
         var choices = new ChoiceStream(chooser);
         var result = run(choices, first);
+        if (hasFailed?.Invoke(result) == true)
+        {
+            return result;
+        }
+
         var again = new ChoiceStream(new ReplayChooser(choices.Made, isStrict: true));
         string? stopped = null;
         try

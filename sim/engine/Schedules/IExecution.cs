@@ -11,6 +11,9 @@ internal interface IExecution
     /// <summary>A hash of everything that was chosen and observed.</summary>
     ulong Hash { get; }
 
+    /// <summary>Whether the execution was aborted, because it exceeded its limits of real time or memory.</summary>
+    bool IsRunaway => false;
+
     /// <summary>The effort to read its story; the first number counts most.</summary>
     (int, int) Size { get; }
 }

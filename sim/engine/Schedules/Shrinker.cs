@@ -8,11 +8,10 @@ namespace Vigil.Sim.Engine.Schedules;
 /// resumed from its result. 0 is the simplest value of every choice.
 /// </remarks>
 /// <param name="found">The failing execution.</param>
-/// <param name="fails">
-/// Runs the input of an execution with a chooser; returns the result if it fails in the same way, and otherwise null.
-/// </param>
-/// <param name="limits">When to stop.</param>
-internal sealed class Shrinker<T>(T found, Func<T, IChooser, T?> fails, ShrinkLimits limits)
+/// <param name="run">Runs the input of an execution with a chooser.</param>
+/// <param name="failsAlike">Whether an execution fails in the same way as the original.</param>
+/// <param name="limits">When to stop. Shrinking also stops at an execution that had to be aborted.</param>
+internal sealed class Shrinker<T>(T found, Func<T, IChooser, T> run, Predicate<T> failsAlike, ShrinkLimits limits)
     where T : class, IExecution
 {
     /// <summary>The number of continuations to try after each choice that is set to 0.</summary>
@@ -40,7 +39,7 @@ internal sealed class Shrinker<T>(T found, Func<T, IChooser, T?> fails, ShrinkLi
     private static readonly int[] SchedulesEach = [2, 5, 24];
 
     private T _smallest = found;
-    private int _left = limits.MaxExecutions;
+    private int _left = found.IsRunaway ? 0 : limits.MaxExecutions;
     private ulong _seed;
 
     /// <summary>
@@ -351,10 +350,10 @@ internal sealed class Shrinker<T>(T found, Func<T, IChooser, T?> fails, ShrinkLi
             return null;
         }
 
-        var failure = fails(input, chooser);
+        var execution = run(input, chooser);
         limits.OnExecution?.Invoke();
-        _left = limits.IsOver?.Invoke() == true ? 0 : _left - 1;
-        return failure;
+        _left = execution.IsRunaway || limits.IsOver?.Invoke() == true ? 0 : _left - 1;
+        return failsAlike(execution) ? execution : null;
     }
 
     private void Keep(T failure)

@@ -79,6 +79,9 @@ internal sealed class Scheduler(ChoiceStream choices)
     /// <summary>The number of steps taken so far.</summary>
     public int Steps { get; private set; }
 
+    /// <summary>What the thread of the steps had allocated when the last step ended, for other threads.</summary>
+    internal long AllocatedBytes { get; private set; }
+
     /// <summary>The number of steps that were enabled so far; the next one has it as its sequence number.</summary>
     internal long Posted => _sequence;
 
@@ -120,6 +123,7 @@ internal sealed class Scheduler(ChoiceStream choices)
                 _step.Run();
                 End();
                 CheckThread();
+                AllocatedBytes = GC.GetAllocatedBytesForCurrentThread();
             }
 
             CheckThread();

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Vigil.Sim.Testing.Hosting;
 
 namespace Vigil.Sim.Testing;
 
@@ -24,12 +25,12 @@ internal static class FailureSections
     /// <summary>The command that brings a failure back from its seed; empty if there is none.</summary>
     public static string BySeed(string? command) => Section("by seed", command ?? "");
 
-    /// <summary>What is told of a failure before it is shrunk, since that may take long or be stopped.</summary>
-    /// <param name="broken">What went wrong.</param>
-    /// <param name="path">The file with its schedule; null for none.</param>
-    /// <param name="bySeed">The command that brings it back from its seed; null for none.</param>
-    public static string Found(string broken, string? path, string? bySeed) =>
-        Section("found", broken) + Section("saved", path ?? "") + BySeed(bySeed);
+    /// <summary>What is told of a failure before any other step, since that may take long or be stopped.</summary>
+    public static string Found(string broken, ulong seed) => Section("found", $"{broken}\nseed 0x{seed:x}");
+
+    /// <summary>Describes a runaway execution whose schedule is not saved.</summary>
+    public static string Abandoned(RunawayException runaway) =>
+        Section("BROKEN", runaway.Message) + Section("seed", runaway.Seed is { } seed ? $"0x{seed:x}" : "");
 
     /// <summary>The numbered lines of a trace, followed by an empty line.</summary>
     /// <param name="lines">The lines. Those that show the failure are marked, and never left out.</param>

@@ -4,6 +4,9 @@ namespace Vigil.Sim.Testing;
 internal static class GrowingLists
 {
     /// <summary>Copies the items so far. An enumerator would throw if another thread added an item.</summary>
-    public static T[] CopySoFar<T>(this IReadOnlyList<T> list) =>
-        [.. Enumerable.Range(0, list.Count).Select(index => list[index]).Where(static item => item is not null)];
+    public static T[] CopySoFar<T>(this IReadOnlyList<T> list, int maxCount = int.MaxValue) =>
+    [
+        .. Enumerable.Range(0, Math.Min(list.Count, maxCount)).Select(index => list[index])
+            .Where(static item => item is not null),
+    ];
 }

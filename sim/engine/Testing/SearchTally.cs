@@ -64,17 +64,18 @@ internal sealed class SearchTally(SimulationOptions options, Func<SimWorld, Task
             };
     }
 
-    /// <summary>The result of a search in which a step hangs. The step is still running on another thread.</summary>
-    /// <param name="hung">That step.</param>
-    public SimulationResult ToResult(HungStep hung)
+    /// <summary>The result of a search with an execution that is still running on another thread.</summary>
+    public SimulationResult ToResult(RunawayException hung)
     {
-        var executions = _broken is null ? _executions + 1 : _result.Executions;
-        return _result with
+        if (_broken is not { Broken.Message: var message } found)
         {
-            Executions = executions,
-            Failure = TestFailures.Unfinished(
-                hung.ChoicesSoFar(), hung.Seed ?? _seed, options, hung.Describe(), executions),
-        };
+            var failure = TestFailures.Unfinished(
+                hung.Choices, hung.Seed ?? _seed, options, hung.Message, _executions + 1);
+            return _result with { Executions = failure.Execution, Failure = failure };
+        }
+
+        var unshrunk = TestFailures.Unfinished(found.Choices, _seed, options, message, _result.Executions);
+        return _result with { Failure = unshrunk with { Notes = FailurePipeline.Note("Shrinking", hung.Message) } };
     }
 
     private TestReport Execute(IChooser chooser, ulong seed) =>

@@ -16,7 +16,7 @@ namespace Vigil.Sim.Testing;
 /// <para>
 /// The methods of this class are synchronous and run each execution on one thread. You can make several calls
 /// concurrently. If a step takes more real time than <see cref="SimulationOptions.StepTimeMax"/>, the search ends with
-/// a failure and abandons the thread of that step.
+/// a failure. The same applies if an execution holds a quarter of the available memory, or 4 GiB.
 /// </para>
 /// </remarks>
 public static class Simulation
@@ -41,7 +41,7 @@ public static class Simulation
         ArgumentOutOfRangeException.ThrowIfGreaterThan(options.Workers, ThreadWorkers.MaxCount);
         var tally = new SearchTally(options, test);
         SimulationResult? result = null;
-        var hung = Watchdog.Run(options.StepTimeMax, () =>
+        var hung = Watchdog.Run(new(options.StepTimeMax), () =>
         {
             drive(tally);
             result = tally.ToResult();
@@ -144,27 +144,17 @@ public static class Simulation
             return result is null ? null : result with { Warnings = warnings };
         }
 
-        failure = failure with
+        failure = (failure with { Schedule = failure.Schedule with { Test = name } }).Then("Reading the test", one =>
         {
-            Schedule = failure.Schedule with { Test = name },
-            UnsimulatedCalls = UnsimulatedCalls.Find(code).FindAll(call => call.IsClock || !failure.IsDeterministic),
-        };
-        if (hasUnseededInput)
-        {
-            // FsCheck reports the last input that fails, so the page that remains belongs to the reported input.
-            var page = settings.SaveLatestPage(name, failure.ToPage());
-            throw new SimulationFailedException(failure with { HasUnseededInput = true, PagePath = page });
-        }
+            var calls = UnsimulatedCalls.Find(code).FindAll(call => call.IsClock || !one.IsDeterministic);
+            return one with { UnsimulatedCalls = calls };
+        });
 
-        if (failure.IsDeterministic)
-        {
-            string[] bySeed = PasteSeed(failure) is { } command ? [command] : [];
-            failure = failure with { Commands = [settings.Save(failure.Schedule), .. bySeed] };
-        }
-
-        failure = failure with { PagePath = settings.SavePage(failure.Schedule, failure.ToPage()) };
-        settings.DeleteUnshrunk(name);
-        throw new SimulationFailedException(failure);
+        // FsCheck reports the last input that fails, so the page that remains belongs to the reported input.
+        throw new SimulationFailedException(hasUnseededInput
+            ? (failure with { HasUnseededInput = true })
+                .Then("Writing the page", one => one with { PagePath = settings.SaveLatestPage(name, one.ToPage()) })
+            : settings.Save(failure, PasteSeed(failure)));
 
         SimulationFailure SaveAndShrink(TestReport report, ulong seed, int execution)
         {
@@ -210,15 +200,13 @@ public static class Simulation
         ArgumentNullException.ThrowIfNull(schedule);
         ArgumentNullException.ThrowIfNull(test);
         SimulationReplay? replay = null;
-        var limit = new SimulationOptions().StepTimeMax;
-        var hung = Watchdog.Run(limit, () => replay = TestFailures.Replay(schedule, test));
+        var hung = Watchdog.Run(ExecutionLimits.Default, () => replay = TestFailures.Replay(schedule, test));
         return hung is null
             ? replay ?? throw Invariant.Unreachable("The search ended without a result.")
             : new SimulationReplay(
                 IsExact: true,
                 Divergence: null,
                 schedule.Hash,
-                TestFailures.Unfinished(
-                    schedule with { Choices = hung.ChoicesSoFar(), Message = hung.Describe() }, execution: 0));
+                TestFailures.Unfinished(schedule with { Choices = hung.Choices, Message = hung.Message }, 0));
     }
 }

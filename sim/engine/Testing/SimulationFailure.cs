@@ -7,7 +7,7 @@ using static Vigil.Sim.Testing.FailureSections;
 namespace Vigil.Sim.Testing;
 
 /// <summary>Represents a failing execution after shrinking.</summary>
-public sealed record SimulationFailure
+public sealed record SimulationFailure : IFailure<SimulationFailure>
 {
     private const string Unstable =
         "The same choices led to a different execution, so this failure can't be replayed. The\n"
@@ -78,8 +78,15 @@ public sealed record SimulationFailure
             + Trace([.. lines], isDeciding: index => Lines[index].IsOfSearch)
             + Section("report", PagePath)
             + Section("replay", Again)
-            + BySeed(string.Join('\n', Commands.Skip(1)));
+            + BySeed(string.Join('\n', Commands.Skip(1)))
+            + Notes;
     }
+
+    /// <inheritdoc/>
+    SimulationFailure IFailure<SimulationFailure>.WithNote(string section) => this with { Notes = Notes + section };
+
+    /// <summary>The sections about the steps of the <see cref="FailurePipeline"/> that failed.</summary>
+    internal string Notes { get; init; } = "";
 
     /// <summary>The calls in the test's code that the fast mode doesn't simulate, and that may be the cause.</summary>
     internal IReadOnlyList<UnsimulatedCall> UnsimulatedCalls { get; init; } = [];

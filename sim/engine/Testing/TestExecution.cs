@@ -69,7 +69,18 @@ internal sealed class TestExecution
         var replay = new DivergenceChooser(chooser);
         var choices = new ChoiceStream(replay);
         var execution = new TestExecution(choices, bounds, trace, Name, replay);
-        execution.Run(test, seed);
+        RunawayException? runaway = null;
+        try
+        {
+            execution.Run(test, seed);
+        }
+        catch (RunawayException aborted)
+        {
+            // Other failures may be mere consequences of the abort.
+            runaway = aborted;
+            execution._broken = new Broken(Broken.Runaway, aborted.Message);
+        }
+
         choices.Note((ulong)execution._scheduler.Now.Ticks);
         choices.Note((ulong)execution._scheduler.Steps);
         if (settles)
@@ -89,7 +100,7 @@ internal sealed class TestExecution
 
         return new TestReport(
             broken,
-            broken is null ? choices.Made : choices.Made.CopySoFar(),
+            runaway?.Choices ?? (broken is null ? choices.Made : choices.Made.CopySoFar()),
             choices.Hash,
             execution._scheduler.Steps,
             execution._scheduler.Now,
@@ -109,10 +120,11 @@ internal sealed class TestExecution
     /// <param name="test">The test.</param>
     /// <param name="seed">The seed, to report a step that does not end; null for a replay.</param>
     /// <returns>The first failure; null when there is none.</returns>
+    /// <exception cref="RunawayException">The execution exceeded its limits of real time or memory.</exception>
     public Broken? Run(Func<SimWorld, Task> test, ulong? seed)
     {
-        Watchdog.Watch(_scheduler, seed);
-        _findings.Run(_scheduler, () => RunSteps(test, _maxSteps));
+        Watchdog.Guard(
+            () => _findings.Run(_scheduler, () => RunSteps(test, _maxSteps)), _scheduler.Choices, seed, _scheduler);
         return _broken;
     }
 
@@ -150,7 +162,7 @@ internal sealed class TestExecution
             _broken = new Broken(Broken.Uncontrolled, refused.Message);
         }
         catch (Exception failure)
-            when (failure is not (ThreadInterruptedException or ReplayDivergedException or RedundantException))
+            when (failure is not (ThreadAbortException or ReplayDivergedException or RedundantException))
         {
             // Nothing awaits a timer's callback, so its exceptions surface here; they would crash a real process.
             // The exceptions by which a search abandons an execution must pass.

@@ -30,7 +30,7 @@ internal static class TestFailures
     private static readonly TraceLine IncompleteTrace =
         new(At: null, Who: "", "The trace is incomplete: the failing execution did not repeat from here on.");
 
-    /// <summary>Shrinks a failing execution and describes it.</summary>
+    /// <summary>Shrinks a failing execution and describes it. If that fails, returns the unshrunk failure.</summary>
     public static SimulationFailure Shrink(
         TestReport found,
         ulong seed,
@@ -39,12 +39,20 @@ internal static class TestFailures
         int execution,
         Func<bool>? isOver = null)
     {
-        var origin = Origin(found.Choices, found.Hash, seed, options, found.Broken?.Message ?? "");
-        if (found.Broken?.Key == Broken.Uncontrolled)
-        {
-            return Unshrunk(found, seed, options, execution);
-        }
+        var unshrunk = Unshrunk(found, seed, options, execution);
+        return found.Broken?.Key is Broken.Uncontrolled or Broken.Runaway
+            ? unshrunk
+            : unshrunk.Then("Shrinking", _ => Minimize(found, unshrunk.Schedule, options, test, execution, isOver));
+    }
 
+    private static SimulationFailure Minimize(
+        TestReport found,
+        SimulationSchedule origin,
+        SimulationOptions options,
+        Func<SimWorld, Task> test,
+        int execution,
+        Func<bool>? isOver)
+    {
         var again = origin.Run(test, new ReplayChooser(found.Choices, isStrict: true));
         if (again.Divergence is not null || again.Hash != found.Hash)
         {
@@ -54,22 +62,22 @@ internal static class TestFailures
         var settles = found.Broken?.Key.StartsWith(Broken.Unobserved, StringComparison.Ordinal) == true;
         var maxExecutions = Math.Min(options.ShrinkExecutionsMax, settles ? MaxSettled : MaxRepeats(found, origin));
         var limits = new ShrinkLimits { MaxExecutions = maxExecutions, IsOver = isOver };
-        var shrinker = new Shrinker<TestReport>(found, Fails, limits) { HasStableSites = found.HasStableSites };
-        var smallest = shrinker.Shrink();
-        return Describe(smallest, found, origin, test, execution);
-
-        TestReport? Fails(TestReport _, IChooser chooser)
+        var shrinker = new Shrinker<TestReport>(
+            found,
+            (_, chooser) => origin.Run(test, chooser, trace: null, settles),
+            report => report.Broken?.Key == found.Broken?.Key,
+            limits)
         {
-            var report = origin.Run(test, chooser, trace: null, settles);
-            return report.Broken?.Key == found.Broken?.Key ? report : null;
-        }
+            HasStableSites = found.HasStableSites,
+        };
+        return Describe(shrinker.Shrink(), found, origin, test, execution);
     }
 
     /// <summary>Replays a schedule on this thread, by <see cref="ReplayRule"/>.</summary>
     public static SimulationReplay Replay(SimulationSchedule schedule, Func<SimWorld, Task> test)
     {
         var strict = schedule.Run(test, new ReplayChooser(schedule.Choices, isStrict: true));
-        var fits = strict.Divergence is null && strict.Hash == schedule.Hash;
+        var fits = strict.IsRunaway || (strict.Divergence is null && strict.Hash == schedule.Hash);
         var nearest = fits
             ? strict
             : schedule.Run(test, new EventChooser(schedule.Order, schedule.Choices, deviation: null));
@@ -81,7 +89,8 @@ internal static class TestFailures
         var count = searches ? Math.Min(ReplayRule.MaxAttempts, affordable) : 0;
         var attempts = ReplayRule.Attempts(schedule.Choices, schedule.Order, count)
             .Select(chooser => schedule.Run(test, chooser, trace: null, settles));
-        var (kind, report, _) = ReplayRule.Apply(nearest, fits, attempts, schedule.IsReproducedBy);
+        var (kind, report, _) = ReplayRule.Apply(
+            nearest, fits, attempts, attempt => attempt.IsRunaway || schedule.IsReproducedBy(attempt));
         return new SimulationReplay(
             IsExact: fits && kind != ReplayResultKind.Refound,
             strict.Divergence?.Message,
@@ -98,14 +107,14 @@ internal static class TestFailures
         SimulationSchedule schedule, Func<SimWorld, Task> test, Func<bool>? isOver = null)
     {
         CauseReport? cause = null;
-        Watchdog.Run(new SimulationOptions().StepTimeMax, () =>
+        Watchdog.Run(ExecutionLimits.Default, () =>
         {
             var found = schedule.Run(test, new ReplayChooser(schedule.Choices, isStrict: true));
             var ranking = new CauseRanking(
                 schedule.Choices,
                 chooser => isOver?.Invoke() != true && schedule.Run(test, chooser).Broken?.Key == found.Broken?.Key,
                 schedule.Seed);
-            cause = found is { Broken.Key: not Broken.Uncontrolled, Divergence: null }
+            cause = found is { Broken.Key: not (Broken.Uncontrolled or Broken.Runaway), Divergence: null }
                 && ranking.MaxExecutions <= MaxRepeats(found, schedule) ? ranking.Rank() : null;
         });
         return isOver?.Invoke() == true ? null : cause;
@@ -166,6 +175,12 @@ internal static class TestFailures
     public static SimulationFailure Describe(
         TestReport report, TestReport found, SimulationSchedule origin, Func<SimWorld, Task> test, int execution)
     {
+        if (report is { IsRunaway: true, Broken: { } runaway })
+        {
+            var aborted = origin with { Choices = report.Choices, Message = runaway.Message, Check = runaway.Key };
+            return Unfinished(aborted, execution);
+        }
+
         var recorder = new EventRecorder(new ReplayChooser(report.Choices, isStrict: true));
         var again = origin.Run(test, recorder, new TraceRecorder());
         var isDeterministic = again.Divergence is null && again.Hash == report.Hash;

@@ -71,7 +71,7 @@ internal sealed class TestReplay(WorkerRequest request, SearchedTest test, Actio
         var options = test.Limits;
         var isOver = FailureAnalysis.After(MaxNearbyTime);
         SimulationFailure? found = null;
-        Watchdog.Run(options.StepTimeMax, () =>
+        Watchdog.Run(new(options.StepTimeMax), () =>
         {
             var bySite = schedule.Run(test.RunAsync, new SiteChooser(schedule.Choices));
             var attempts = Enumerable.Range(1, MaxNearby - 1).TakeWhile(_ => !isOver())

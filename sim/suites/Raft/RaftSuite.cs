@@ -1,5 +1,4 @@
 using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Determinism;
 using Vigil.Sim.Harness.Instrumentation;
 
 namespace Vigil.Sim.Harness.Suites.Raft;
@@ -44,9 +43,10 @@ internal sealed record RaftSuite() : Suite("Raft")
         members is [] or [>= 1 and <= MaxMembers] ? null : $"the suite Raft takes one number from 1 to {MaxMembers}.";
 
     /// <inheritdoc/>
-    public override SuiteRun Run(Setup setup, IChooser chooser, RunOptions options) => options.ChecksDeterminism
-        ? DeterminismCheck.Run((choices, _) => Run(setup, choices, options), chooser, options.Seed ?? 0)
-        : Run(setup, new ChoiceStream(chooser), options);
+    public override SuiteRun Run(Setup setup, IChooser chooser, RunOptions options) => Run(
+        (choices, _) => SuiteRun.Guard(setup, choices, options.Seed, () => Run(setup, choices, options)),
+        chooser,
+        options);
 
     private static SuiteRun Run(Setup setup, ChoiceStream choices, RunOptions options)
     {
@@ -59,16 +59,7 @@ internal sealed record RaftSuite() : Suite("Raft")
             KeepsTrace = options.KeepsTrace,
         };
         choices.Owner = setup.HasOptionalOperations ? static () => "" : null;
-        RaftReport report;
-        try
-        {
-            report = new RaftWorld(choices, scope).Run(options.Seed);
-        }
-        catch (Exception thrown) when (SuiteRun.IsFailure(thrown))
-        {
-            return SuiteRun.Crashed(setup, choices, thrown);
-        }
-
+        var report = new RaftWorld(choices, scope).Run();
         var findings = report.Violations.Select(
             static violation => new Finding(violation.Law.Name, violation.Message, violation.Law.Guarantee));
         var failure = report.Violations.FirstOrDefault(violation => setup.Counts(violation.Law.Name));

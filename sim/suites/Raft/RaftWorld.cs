@@ -3,7 +3,6 @@ using Vigil.Raft;
 using Vigil.Seams;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Testing.Hosting;
 
 namespace Vigil.Sim.Harness.Suites.Raft;
 
@@ -75,21 +74,7 @@ internal sealed class RaftWorld
     }
 
     /// <summary>Runs the execution until its end or the first fatal violation.</summary>
-    public RaftReport Run(ulong? seed)
-    {
-        var isRunning = true;
-        Watchdog.Watch(_lanes, seed, () => isRunning ? _cluster.Steps : null);
-        try
-        {
-            return RunRounds();
-        }
-        finally
-        {
-            isRunning = false;
-        }
-    }
-
-    private RaftReport RunRounds()
+    public RaftReport Run()
     {
         if (_cluster.Settings.WarmStart)
         {

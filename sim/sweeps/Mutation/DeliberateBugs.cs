@@ -39,6 +39,9 @@ internal static class DeliberateBugs
     /// <summary>The case of a bug that a sweep of servers or clusters finds; null when there is none.</summary>
     public static MutantCase? OfSweep(string? name) => CasesOf(name).FirstOrDefault(static mutant => mutant.IsOfSweep);
 
+    /// <summary>Whether a name is empty, or names a bug that needs no other suite than servers or clusters.</summary>
+    public static bool CanSweep(string name) => OfSweep(name) is not null || (Exists(name) && !CasesOf(name).Any());
+
     /// <summary>Whether a name is empty or the name of a bug.</summary>
     public static bool Exists(string name) => name.Length == 0 || All.Any(bug => bug.Name == name);
 

@@ -12,9 +12,11 @@ internal static class CounterexampleReport
 {
     /// <summary>Replays a counterexample on new objects, and saves it as a schedule.</summary>
     /// <exception cref="NotDeterministicException">The path doesn't lead to the same violation again.</exception>
-    public static SavedFailure Report(
-        this FailurePipeline pipeline, IStateScope scope, Counterexample found, ActiveMutant mutant = default)
+    /// <returns>The schedule and the report.</returns>
+    public static (Schedule Schedule, string Report) Report(
+        this SuiteFailures failures, IStateScope scope, Counterexample found, ActiveMutant mutant = default)
     {
+        failures.Announce(Section("found", $"{found.Violation}"));
         var setup = new Setup(SuiteCatalog.States) { Scope = scope.Name, Mutant = mutant };
         var run = setup.Run(new SiteChooser(found.Choices));
         if (run.Failure?.Law != found.Violation.Property)
@@ -24,13 +26,13 @@ internal static class CounterexampleReport
         }
 
         var schedule = Schedule.Of(run, seed: 0, strategy: "BreadthFirst");
-        var path = pipeline.Save(schedule.FileName, schedule.Write());
+        var path = failures.Save(schedule.FileName, schedule.Write());
         var report = Section("BROKEN", FailureText.Violations(run).Single())
             + "\n"
             + Section("bounds", scope.Bounds)
             + Section("steps", $"{run.Steps}")
-            + FailureText.Details(schedule)
-            + (path is null ? "" : FailureText.Commands(path, pipeline.Program));
-        return new SavedFailure(run, schedule, path, report);
+            + FailureText.Details(run, schedule)
+            + (path is null ? "" : FailureText.Commands(path, failures.Program));
+        return (schedule, report);
     }
 }

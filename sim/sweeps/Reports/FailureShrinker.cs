@@ -37,24 +37,20 @@ internal sealed record FailureShrinker
         var finding = failure.Failure ?? throw new ArgumentException("The execution did not fail.", nameof(failure));
         var start = Prepare(failure);
         var limits = Limits ?? new ShrinkLimits { MaxExecutions = failure.Setup.Suite.ShrinkExecutions };
-        var shrinker = new Shrinker<SuiteRun>(start, Fails, limits)
+        var shrinker = new Shrinker<SuiteRun>(start, static (input, chooser) => input.Setup.Run(chooser), Fails, limits)
         {
             SimplerInputs = start.Setup.Workload is null ? null : SimplerWorkloads,
             OnSmaller = OnSmaller,
         };
         return new ShrunkFailure(shrinker.Shrink(), start.Steps, shrinker.IsMinimal);
 
-        SuiteRun? Fails(SuiteRun input, IChooser chooser)
-        {
-            var run = input.Setup.Run(chooser);
-            var failsAlike = run.Failure?.Key == finding.Key;
-            return failsAlike && (!NeedsMutant || run.RepeatWithoutMutant().Holds) ? run : null;
-        }
+        bool Fails(SuiteRun run) =>
+            run.Failure?.Key == finding.Key && (!NeedsMutant || run.RepeatWithoutMutant().Holds);
     }
 
     /// <summary>The same execution, with an input from which parts can be removed.</summary>
     private static SuiteRun Prepare(SuiteRun failure) =>
-        failure.Setup is { Workload: null, HasOptionalOperations: false } setup
+        failure is { IsRunaway: false, Setup: { Workload: null, HasOptionalOperations: false } setup }
             ? (setup with { HasOptionalOperations = true }).Run(Operations.RunAll(failure.Choices))
             : failure with { Choices = failure.ScheduleChoices, WorkloadChoices = 0 };
 

@@ -26,7 +26,7 @@ internal static class FailureText
         var shrunk = from > run.Steps ? $"from {from} steps to {run.Steps}, {schedule.Choices.Count} choices" : "";
         return Head(Violations(run), schedule.Seed, schedule.Strategy)
             + Section("shrunk", shrunk)
-            + Details(schedule)
+            + Details(run, schedule)
             + (path is null ? "the schedule file could not be written\n" : Commands(path, program))
             + BySeed(bySeed);
     }
@@ -43,14 +43,15 @@ internal static class FailureText
     }
 
     /// <summary>Formats the setup and the whole trace of a schedule: any line may be the cause.</summary>
-    public static string Details(Schedule schedule)
+    public static string Details(SuiteRun run, Schedule schedule)
     {
         // Shrinking resets the settings that the failure does not need, so the remaining settings often are its cause.
         var settings = schedule.Workload?.World is { } world ? CSharpLiteral.Changes(world, new WorldOptions()) : [];
         return Section("suite", $"{schedule.Suite} {schedule.Scope}")
             + Section("mutant", schedule.Mutant)
             + Section("settings", string.Join(", ", settings))
-            + Trace(schedule.Run(keepsTrace: true).Trace, maxLines: int.MaxValue);
+            + (run.IsRunaway ? "" : FailurePipeline.Describe("Tracing", () =>
+                Trace(schedule.Run(keepsTrace: true).Trace, maxLines: int.MaxValue)));
     }
 
     /// <summary>The commands that replay a schedule file, and that write its HTML page.</summary>

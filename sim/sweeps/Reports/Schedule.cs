@@ -109,6 +109,10 @@ internal sealed record Schedule
     {
         var law = (run.Failure ?? run.Findings.ElementAtOrDefault(0))?.Law ?? "";
         var schedule = Of(run.Setup, run.ScheduleChoices, seed, strategy) with { Law = law };
+        if (run.IsRunaway)
+        {
+            return schedule;
+        }
 
         // The workload is no longer generated from choices, so the hash differs from the hash of the run.
         var recorder = new EventRecorder(new ReplayChooser(schedule.Choices, isStrict: false));

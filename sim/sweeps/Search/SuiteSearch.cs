@@ -70,8 +70,8 @@ internal sealed record SuiteSearch(Setup Setup, SearchLoop Loop)
         : null;
 
     /// <summary>Saves, shrinks and describes the failure of this search.</summary>
-    public SavedFailure Report(SuiteRun failure, ulong seed, FailurePipeline pipeline) =>
-        pipeline.Run(failure, Schedule.Of(failure, seed, $"{Loop.Strategy}"), CommandFor(pipeline.Program, seed));
+    public SavedFailure Report(SuiteRun failure, ulong seed, SuiteFailures failures) =>
+        failures.Report(failure, seed, $"{Loop.Strategy}", CommandFor(failures.Program, seed));
 
     private SuiteRun Execute(IChooser chooser, ulong seed, int index)
     {

@@ -31,7 +31,7 @@ internal sealed class SweepResult : SweepTotals
     {
         if (run.Report is ExecutionReport report)
         {
-            Add(report, failure: null);
+            Add(run, failure: null);
             Work = Work.Plus(report);
         }
     }

@@ -1,10 +1,11 @@
 using dnlib.DotNet;
 using Google.Protobuf;
-using Vigil.Sim.Cli.Run;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing;
 using Vigil.Sim.Testing.Hosting;
 using Xunit;
@@ -61,27 +62,67 @@ public sealed class ReportTextTests
     [Fact]
     public void A_hang_names_its_suite_and_keeps_its_input()
     {
-        var released = new TaskCompletionSource();
-        var suite = SuiteCatalog.Store with { Test = Hang };
-        var hung = Watchdog.Run(
-            TimeSpan.FromMilliseconds(400), () => new Setup(suite).Run(new RandomWalk(7), new RunOptions(Seed: 7)));
-        Assert.NotNull(hung);
-        var saved = "";
-        var text = HangReport.Describe(hung, search: null, (name, schedule) =>
-        {
-            saved = schedule;
-            return name;
-        });
-        released.SetResult();
-
-        Assert.Matches("(?s)suite +Store\nseed +0x7\nreplay .* replay Hang-Store-", text);
+        var suite = SuiteCatalog.Store with { Test = world => world.Choose("input", 10) < 0 ? Fail(world) : Hang() };
+        var (_, report, saved) = Report(suite);
+        Assert.Matches(@"(?s)^BROKEN .* does not end: .*seed +0x7.*suite +Store\nreplay ", report);
         Assert.Equal("input", Assert.Single(Schedule.Read(saved).Choices).Site);
+    }
 
-        Task Hang(SimWorld world)
+    [Fact]
+    public void A_hang_during_shrinking_ends_the_shrinking_and_keeps_the_violation()
+    {
+        var hangs = 0;
+        var suite = SuiteCatalog.Store with
         {
-            world.Choose("input", 10);
-            released.Task.Wait();
-            return Task.CompletedTask;
+            Test = world => world.Choose("input", 1_000) > 0 || ++hangs < 0 ? Fail(world) : Hang(),
+        };
+        Assert.Matches("(?s)^BROKEN +MatchesModel: .*It differs.*\ntrace\n", Report(suite).Report);
+        Assert.Equal(1, hangs);
+    }
+
+    [Fact]
+    public void An_error_while_saving_keeps_the_violation_and_its_seed()
+    {
+        var (announced, report, _) = Report(SuiteCatalog.Store with { Test = Fail }, new IOException("It is full."));
+        Assert.Matches("^found +MatchesModel: It differs.\n +seed 0x7\n", announced);
+        Assert.Matches("(?s)^BROKEN .*It differs.*seed +0x7.*\nerror +Saving failed.*It is full", report);
+    }
+
+    [Fact]
+    public void A_violation_that_does_not_replay_is_still_reported()
+    {
+        var runs = 0;
+        var suite = SuiteCatalog.Store with { Test = world => runs++ == 0 ? Fail(world) : Task.CompletedTask };
+        Assert.Matches("(?s)^BROKEN .*It differs.*\nerror +Replaying failed.*not determined", Report(suite).Report);
+    }
+
+    private static Task Fail(SimWorld world)
+    {
+        world.Fail("MatchesModel", "It differs.");
+        return Task.CompletedTask;
+    }
+
+    private static Task Hang()
+    {
+        new TaskCompletionSource().Task.Wait();
+        return Task.CompletedTask;
+    }
+
+    private static (string Announced, string Report, string Saved) Report(Suite suite, Exception? saveError = null)
+    {
+        var (announced, report, saved) = ("", "", "");
+        var failures = new SuiteFailures("sim", Save, text => announced += text);
+        Assert.Null(Watchdog.Run(new(TimeSpan.FromSeconds(2)), () =>
+        {
+            var search = new SuiteSearch(new Setup(suite), new SearchLoop(Strategy.Random, 7, 1, TimeProvider.System));
+            report = search.Report(search.Run().Failure!, seed: 7, failures).Report;
+        }));
+        return (announced, report, saved);
+
+        string Save(string name, string schedule)
+        {
+            saved = saveError is null ? schedule : throw saveError;
+            return name;
         }
     }
 }

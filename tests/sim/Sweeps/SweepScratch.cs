@@ -11,7 +11,7 @@ internal sealed partial class SweepScratch : IDisposable
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("sweep");
 
     /// <summary>A pipeline that writes no files.</summary>
-    public static FailurePipeline Unsaved { get; } = new("vigil-sim", static (name, _) => name, static _ => { });
+    public static SuiteFailures Unsaved { get; } = new("vigil-sim", static (name, _) => name, static _ => { });
 
     public string Folder => Path.Combine(_folder.FullName, "parts");
 

@@ -1,5 +1,6 @@
 using Vigil.Samples.Locks;
 using Vigil.Sim.Testing;
+using Vigil.Sim.Testing.Hosting;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Testing;
@@ -30,6 +31,7 @@ public sealed class HangTests
                     : $"shop, main, in HangTests.{(kind == "blocks" ? "Block" : "Poll")}Async. ",
                 failure.Message,
                 StringComparison.Ordinal);
+            Assert.DoesNotContain("keeps running", failure.Message, StringComparison.Ordinal);
             Assert.Equal(1UL, failure.Seed);
             Assert.Equal(1, found.Executions);
             Assert.Equal(kind == "loops in a handler", failure.Schedule.Choices.Count > 0);
@@ -69,6 +71,59 @@ public sealed class HangTests
         {
             await process.Delay(TimeSpan.Zero);
         }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    [Trait("Category", "Slow")]
+    public void A_loop_that_allocates_fails_within_one_step_or_across_steps(bool yields)
+    {
+        SimulationFailure? failure = null;
+        Watchdog.Run(ExecutionLimits.Default with { Bytes = 128 << 20 }, () => failure = Simulation.Search(
+            Short,
+            world => world.Start("shop", async process =>
+            {
+                for (var kept = new List<byte[]>(); kept.Count < 20_000; kept.Add(new byte[100_000]))
+                {
+                    await process.Delay(TimeSpan.FromMilliseconds(yields ? 1 : 0));
+                }
+            }).Completion).Failure);
+        Assert.Contains("It holds more than 128 MiB of memory.", failure?.Message, StringComparison.Ordinal);
+    }
+
+    /// <summary>An abort waits for the end of a catch block.</summary>
+    [Theory]
+    [InlineData(false, "^BROKEN +Step .* does not end: .* keeps running")]
+    [InlineData(true, "(?s)^BROKEN +It is large.*\nerror +Shrinking failed.* keeps running")]
+    [Trait("Category", "Slow")]
+    public void A_step_that_cannot_be_aborted_is_abandoned_and_replaces_no_failure(bool failsFirst, string report)
+    {
+        var released = new TaskCompletionSource();
+        var failure = Simulation.Search(Short, world =>
+        {
+            if (failsFirst && world.Choose("number", 1_000) > 0)
+            {
+                world.Check(false, "It is large.");
+                return Task.CompletedTask;
+            }
+
+            try
+            {
+                throw new TimeoutException();
+            }
+            catch (TimeoutException)
+            {
+                while (!released.Task.IsCompleted)
+                {
+                    Thread.Yield();
+                }
+            }
+
+            return Task.CompletedTask;
+        }).Failure;
+        released.SetResult();
+        Assert.Matches(report, $"{failure}");
     }
 
     [Fact]

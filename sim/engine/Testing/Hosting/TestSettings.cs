@@ -90,9 +90,10 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
     /// <param name="bySeed">The command that brings it back from its seed; null for none.</param>
     public void SaveUnshrunk(SimulationSchedule schedule, string? bySeed)
     {
-        var path = PathOfUnshrunk(schedule.Test);
-        Write(path, schedule.Write());
-        Console.Error.Write(FailureSections.Found($"{schedule.Test}: {schedule.Message}", path, bySeed));
+        Console.Error.Write(FailureSections.Found($"{schedule.Test}: {schedule.Message}", schedule.Seed));
+        var saved = FailurePipeline.Describe("Saving", () =>
+            FailureSections.Section("saved", Write(PathOfUnshrunk(schedule.Test), schedule.Write())));
+        Console.Error.Write(saved + FailureSections.BySeed(bySeed));
     }
 
     /// <summary>Reports why the pass of a test says less than it seems to.</summary>
@@ -130,6 +131,36 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
     public static void PrintWarnings(string test, string warnings) =>
         Console.Write(warnings.Length > 0 ? $"{test}{warnings}\n" : "");
 
+    /// <summary>Saves the schedule and the HTML page of a failure, in place of its unshrunk schedule.</summary>
+    /// <param name="failure">The failure.</param>
+    /// <param name="bySeed">The command that reproduces the failure from its seed; null for none.</param>
+    /// <param name="variables">Further variables for the command that replays the schedule, as NAME=value.</param>
+    /// <returns>The failure with its commands and the path of its page.</returns>
+    public SimulationFailure Save(SimulationFailure failure, string? bySeed, params string[] variables)
+    {
+        return failure.Then("Saving", WithCommands)
+            .Then("Writing the page", one => one with { PagePath = SavePage(one.Schedule, one.ToPage()) });
+
+        SimulationFailure WithCommands(SimulationFailure one)
+        {
+            string?[] commands = one.IsDeterministic ? [Save(one.Schedule, variables), bySeed] : [];
+            DeleteUnshrunk(one.Schedule.Test);
+            return one with { Commands = [.. commands.OfType<string>()] };
+        }
+    }
+
+    /// <summary>Saves the schedule of a failure.</summary>
+    /// <returns>The command that replays it, and that also sets some variables.</returns>
+    public string Save(SimulationSchedule schedule, params string[] variables)
+    {
+        var path = Write(PathOf(schedule, "schedule.json"), schedule.Write());
+        return Paste(AppContext.BaseDirectory, schedule.Test, TreeNode, [$"{ScheduleVariable}={path}", .. variables]);
+    }
+
+    /// <summary>Saves the HTML page of a failure.</summary>
+    /// <returns>The path of the page.</returns>
+    public string SavePage(SimulationSchedule schedule, string page) => Write(PathOf(schedule, "html"), page);
+
     /// <summary>Deletes what <see cref="SaveUnshrunk"/> has saved of a test, if anything.</summary>
     public void DeleteUnshrunk(string test)
     {
@@ -139,37 +170,10 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
         }
     }
 
-    /// <summary>Saves the schedule of a failure.</summary>
-    /// <returns>The command that replays it.</returns>
-    public string Save(SimulationSchedule schedule) =>
-        Paste(AppContext.BaseDirectory, schedule.Test, TreeNode, $"{ScheduleVariable}={SaveSchedule(schedule)}");
-
-    /// <summary>Saves the schedule of a failure.</summary>
-    /// <returns>The path of the file.</returns>
-    public string SaveSchedule(SimulationSchedule schedule)
-    {
-        var path = PathOf(schedule, "schedule.json");
-        Write(path, schedule.Write());
-        return path;
-    }
-
     /// <summary>Saves the HTML page of a test's latest failure, and replaces the previous one.</summary>
     /// <returns>The path of the page.</returns>
-    public string SaveLatestPage(string test, string page)
-    {
-        var path = Path.Combine(Folder, $"{FileNameOf(test)}.html");
-        Write(path, page);
-        return path;
-    }
-
-    /// <summary>Saves the HTML page of a failure.</summary>
-    /// <returns>The path of the page.</returns>
-    public string SavePage(SimulationSchedule schedule, string page)
-    {
-        var path = PathOf(schedule, "html");
-        Write(path, page);
-        return path;
-    }
+    public string SaveLatestPage(string test, string page) =>
+        Write(Path.Combine(Folder, $"{FileNameOf(test)}.html"), page);
 
     /// <summary>The command that repeats a search from a seed.</summary>
     /// <param name="seed">The first seed.</param>
@@ -235,9 +239,10 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
 
     private string PathOfUnshrunk(string test) => Path.Combine(Folder, $"{FileNameOf(test)}-unshrunk.schedule.json");
 
-    private void Write(string path, string text)
+    private string Write(string path, string text)
     {
         Directory.CreateDirectory(Folder);
         AtomicFile.Write(path, text);
+        return path;
     }
 }

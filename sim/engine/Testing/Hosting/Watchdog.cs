@@ -1,54 +1,70 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Runtime.ExceptionServices;
+using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Scheduling;
 
 namespace Vigil.Sim.Testing.Hosting;
 
-/// <summary>Runs executions on a separate thread, and detects a step that does not end.</summary>
-internal sealed class Watchdog
+/// <summary>Bounds the real time and the memory of every execution.</summary>
+/// <remarks>
+/// <see cref="Guard"/> runs an execution, which another thread polls and aborts if it exceeds its limits. Time is
+/// counted in polls, so a suspended machine or process is not mistaken for a hang.
+/// </remarks>
+internal sealed class Watchdog(ExecutionLimits limits)
 {
-    /// <summary>
-    /// The number of checks within the time limit. A step hangs when this many checks in a row see no progress, so a
-    /// suspended machine or process is not mistaken for a hang.
-    /// </summary>
-    private const int Polls = 20;
+    /// <summary>The exit code of <c>vigil-sim</c> for an execution that exceeds its limits.</summary>
+    private const int ExitCode = 5;
 
+    private static readonly TimeSpan PollTime = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan WaitPollTime = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>Flows to the threads of all workers.</summary>
+    /// <summary>The watchdog of <see cref="Run"/>, which flows to the threads of all workers.</summary>
     private static readonly AsyncLocal<Watchdog?> Current = new();
+
+    /// <summary>The watchdog of all other executions.</summary>
+    private static readonly Lazy<Watchdog> OfProcess = new(StartForProcess);
 
     private static int s_excused;
 
     [ThreadStatic]
-    private static object? s_subject;
+    private static GuardedExecution? s_running;
 
-    /// <summary>The latest execution of each thread.</summary>
-    private readonly ConcurrentDictionary<int, Watched> _watched = new();
+    private readonly ExecutionLimits _limits = limits;
+    private readonly ConcurrentDictionary<GuardedExecution, bool> _executions = new();
 
     /// <summary>The clock for limits of real time.</summary>
     public static TimeProvider RealClock => TimeProvider.System;
 
-    /// <summary>Watches an execution that begins on this thread, if its search has a watchdog.</summary>
-    /// <param name="scheduler">The scheduler of the execution.</param>
+    /// <summary>Runs an execution on this thread, within the limits. A nested call is part of the outer one.</summary>
+    /// <param name="execution">Runs the execution. Nothing that it has changed may be used after an abort.</param>
+    /// <param name="choices">Its choices; null if it makes none.</param>
     /// <param name="seed">Its seed; null if no seed determines it.</param>
-    public static void Watch(Scheduler scheduler, ulong? seed) =>
-        Watch(scheduler, seed, () => scheduler.Current is null ? null : scheduler.Steps);
-
-    /// <summary>Watches an execution that runs its steps itself.</summary>
-    /// <param name="scheduler">The scheduler that holds the choices of the execution.</param>
-    /// <param name="seed">Its seed; null if no seed determines it.</param>
-    /// <param name="runningStep">Returns the number of the running step; null if no step is running.</param>
-    public static void Watch(Scheduler scheduler, ulong? seed, Func<int?> runningStep)
+    /// <param name="scheduler">Its scheduler; null if it has none, or if a nested call names it.</param>
+    /// <exception cref="RunawayException">The execution exceeded a limit, and was aborted.</exception>
+    public static void Guard(
+        Action execution, ChoiceStream? choices = null, ulong? seed = null, Scheduler? scheduler = null)
     {
-        var watched = new Watched(scheduler, seed, runningStep, s_subject);
-        Current.Value?._watched[Environment.CurrentManagedThreadId] = watched;
-        s_subject = null;
-    }
+        var watchdog = Current.Value ?? (Scheduler.Threads is null ? OfProcess.Value : null);
+        if (s_running is not null || watchdog is null || watchdog._limits.StepTime == TimeSpan.Zero)
+        {
+            s_running?.Scheduler = scheduler ?? s_running.Scheduler;
+            execution();
+            return;
+        }
 
-    /// <summary>Sets the <see cref="HungStep.Subject"/> of the next execution on this thread.</summary>
-    public static void Announce(object subject) => s_subject = subject;
+        var guarded = s_running = new GuardedExecution(choices, seed, watchdog._limits) { Scheduler = scheduler };
+        watchdog._executions[guarded] = true;
+        try
+        {
+            guarded.Run(execution);
+        }
+        finally
+        {
+            watchdog._executions.TryRemove(guarded, out _);
+            s_running = null;
+        }
+    }
 
     /// <summary>Runs the simulator's own work inside a step. The time that it takes does not count.</summary>
     public static T Excuse<T>(Func<T> work)
@@ -85,21 +101,41 @@ internal sealed class Watchdog
         return isDone();
     }
 
-    /// <summary>Runs work until it ends, or until a step exceeds the limit.</summary>
-    /// <param name="limit">The maximum real time of a step; zero to run on this thread without a watchdog.</param>
+    /// <summary>Runs executions with their own limits, and abandons them if one can't be aborted.</summary>
+    /// <param name="limits">The limits. Without any, the work runs on this thread. A nested call has no effect.</param>
     /// <param name="work">Runs the executions. Its exceptions are rethrown.</param>
-    /// <returns>The step that does not end; null when the work has ended.</returns>
-    public static HungStep? Run(TimeSpan limit, Action work)
+    /// <returns>The failure of an execution that is still running; null when the work has ended.</returns>
+    public static RunawayException? Run(ExecutionLimits limits, Action work)
     {
-        if (limit == TimeSpan.Zero || Debugger.IsAttached || Current.Value is not null)
+        if (Current.Value is not null)
         {
             work();
             return null;
         }
 
-        var watchdog = new Watchdog();
+        var watchdog = new Watchdog(limits);
         ExceptionDispatchInfo? failure = null;
-        var thread = new Thread(() =>
+        if (limits.StepTime == TimeSpan.Zero || Debugger.IsAttached)
+        {
+            Work();
+        }
+        else
+        {
+            var thread = new Thread(Work) { IsBackground = true, Name = "simulation" };
+            thread.Start();
+            while (!thread.Join(PollTime))
+            {
+                if (watchdog.Poll() is { } abandoned)
+                {
+                    return abandoned;
+                }
+            }
+        }
+
+        failure?.Throw();
+        return null;
+
+        void Work()
         {
             Current.Value = watchdog;
             try
@@ -110,39 +146,39 @@ internal sealed class Watchdog
             {
                 failure = ExceptionDispatchInfo.Capture(thrown);
             }
+            finally
+            {
+                Current.Value = null;
+            }
+        }
+    }
+
+    /// <summary>No caller can abandon these executions. If one can't be aborted, the process ends.</summary>
+    private static Watchdog StartForProcess()
+    {
+        var watchdog = new Watchdog(ExecutionLimits.Default);
+        new Thread(() =>
+        {
+            RunawayException? stuck;
+            while ((stuck = watchdog.Poll()) is null)
+            {
+                Thread.Sleep(PollTime);
+            }
+
+            Console.Error.Write(FailureSections.Abandoned(stuck));
+            Environment.Exit(ExitCode);
         })
         {
             IsBackground = true,
-            Name = "simulation",
-        };
-        thread.Start();
-        while (!thread.Join(limit / Polls))
-        {
-            if (watchdog._watched.Values.FirstOrDefault(static one => one.Observe() >= Polls) is { } hung)
-            {
-                return hung.ToStep(limit);
-            }
-        }
-
-        failure?.Throw();
-        return null;
+            Name = "watchdog",
+        }.UnsafeStart();
+        return watchdog;
     }
 
-    private sealed class Watched(Scheduler scheduler, ulong? seed, Func<int?> runningStep, object? subject)
+    private RunawayException? Poll()
     {
-        private int? _step;
-        private int _unchanged;
-
-        public HungStep ToStep(TimeSpan limit) => new(scheduler, seed, limit) { Subject = subject };
-
-        /// <summary>Returns the number of successive checks that found the same step running.</summary>
-        public int Observe()
-        {
-            var step = runningStep();
-            var isSame = step is not null && step == _step && Volatile.Read(ref s_excused) == 0;
-            _unchanged = isSame ? _unchanged + 1 : 0;
-            _step = step;
-            return _unchanged;
-        }
+        var waited = Volatile.Read(ref s_excused) == 0 ? PollTime : TimeSpan.Zero;
+        return Debugger.IsAttached ? null : _executions.Keys.Select(execution => execution.Poll(waited))
+            .FirstOrDefault(static stuck => stuck is not null);
     }
 }

@@ -72,7 +72,7 @@ internal static class Explanation
             Story =
             [
                 .. HistoryTrace.Lines(report).Select(
-                    line => new PageLine(line.Number, line.Who, line.What, line.IsMarked, momentOf[line.Seq])),
+                    line => new PageLine(line.Number, line.Who, line.What, line.IsMarked, MomentOf(line))),
             ],
             Faults = FaultsOf(report.History, momentOf, kept.Count),
             Panels = new StorePanels(
@@ -81,6 +81,9 @@ internal static class Explanation
                 [.. report.History.Watches.Select(watch => WatchComparison.Of(report, watch, momentOf))]),
             Cause = cause?.ToPage($"{schedule.Law} is violated", schedule.Choices, kept),
         };
+
+        // A note has the number of the record before it, and there may be none.
+        int MomentOf(HistoryLine line) => momentOf.LastOrDefault(moment => moment.Key <= line.Seq).Value;
     }
 
     /// <summary>Ranks the choices of a schedule that breaks a law.</summary>

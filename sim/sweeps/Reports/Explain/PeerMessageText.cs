@@ -17,9 +17,9 @@ internal static class PeerMessageText
 
     /// <summary>Whether the batch only contains heartbeats and their replies.</summary>
     public static bool IsRoutine(RaftBatch batch) => batch.Messages.All(message =>
-        message.Context == 0 && (MessageKind)message.Kind is (MessageKind.Heartbeat or MessageKind.HeartbeatReply));
+        message.Context == 0 && KindOf(message) is (MessageKind.Heartbeat or MessageKind.HeartbeatReply));
 
-    private static string Of(RaftMessage message) => (MessageKind)message.Kind switch
+    private static string Of(RaftMessage message) => KindOf(message) switch
     {
         MessageKind.PreVote =>
             $"pre-vote for term {message.Term}? log up to {message.Index} of term {message.LogTerm}",
@@ -42,11 +42,14 @@ internal static class PeerMessageText
         _ => $"message of kind {message.Kind}",
     };
 
+    /// <summary>A hostile peer can send any number. It must not wrap around to a valid kind.</summary>
+    private static MessageKind KindOf(RaftMessage message) => (MessageKind)byte.CreateSaturating(message.Kind);
+
     private static string Entries(RaftMessage message) => message.Entries.Count switch
     {
         0 => $"no entries after {message.Index}",
-        1 => $"{message.Index + 1}",
-        var count => $"{message.Index + 1}..{message.Index + count}",
+        1 => $"{unchecked(message.Index + 1)}",
+        var count => $"{unchecked(message.Index + 1)}..{unchecked(message.Index + count)}",
     };
 
     private static string Read(RaftMessage message) => message.Context == 0 ? "" : $" for read {message.Context}";

@@ -1,5 +1,4 @@
 using Vigil.Sim.Engine.Determinism;
-using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies;
@@ -7,7 +6,7 @@ using Vigil.Sim.Testing.Hosting;
 
 namespace Vigil.Sim.Harness.Search.Sweeps;
 
-/// <summary>Runs the executions of a shard in order, without stopping at violations.</summary>
+/// <summary>Runs the executions of a shard in order, and stops at no violation except a runaway.</summary>
 /// <remarks>
 /// An execution depends only on its index in the sweep. Therefore a shard can be stopped and resumed, and the results
 /// of all parts add up to those of the whole sweep.
@@ -16,14 +15,14 @@ internal static class ShardSweep
 {
     /// <summary>Runs until the shard is finished or stopped.</summary>
     /// <param name="part">The progress so far, to which each execution is added.</param>
-    /// <param name="pipeline">Saves and shrinks the failures.</param>
+    /// <param name="failures">Saves and shrinks the failures.</param>
     /// <param name="afterEach">Called after each execution; false to stop.</param>
     /// <param name="stop">
     /// Cancels the run, even while a failure is being shrunk; that execution is then not counted.
     /// </param>
     /// <exception cref="ArgumentException">The executions depend on each other.</exception>
     /// <exception cref="NotDeterministicException">The same choices produced two different executions.</exception>
-    public static void Run(ShardResult part, FailurePipeline pipeline, Func<bool> afterEach, CancellationToken stop)
+    public static void Run(ShardResult part, SuiteFailures failures, Func<bool> afterEach, CancellationToken stop)
     {
         var plan = part.Plan;
         if (plan.Strategy == Strategy.CoyoteQLearning)
@@ -32,7 +31,7 @@ internal static class ShardSweep
                 "With Coyote's Q-learning an execution depends on the earlier executions.", nameof(part));
         }
 
-        pipeline = pipeline with { Shrinker = new() { Limits = new() { Stop = stop } } };
+        failures = failures with { Shrinker = new() { Limits = new() { Stop = stop } } };
         var setup = plan.Setup;
         var continues = true;
         while (continues && !part.IsDone && !stop.IsCancellationRequested)
@@ -45,7 +44,7 @@ internal static class ShardSweep
             search.RunWhile((run, _) =>
             {
                 var isRepeated = repeats-- > 0;
-                continues = isRepeated || (Add(search, run) && afterEach() && !part.IsDone);
+                continues = isRepeated || (Add(search, run) && afterEach() && !part.IsDone && !run.IsRunaway);
                 return continues;
             });
         }
@@ -57,7 +56,7 @@ internal static class ShardSweep
             {
                 try
                 {
-                    var saved = search.Report(run, part.NextSeed, pipeline);
+                    var saved = search.Report(run, part.NextSeed, failures);
                     var message = (saved.Run.Failure ?? failure).Message;
                     found = new FoundFailure(part.NextSeed, failure.Law, message, Path.GetFileName(saved.Path) ?? "");
                 }
@@ -67,9 +66,7 @@ internal static class ShardSweep
                 }
             }
 
-            var report = run.Report as ExecutionReport ?? throw new InvalidOperationException(
-                $"The execution of seed 0x{part.NextSeed:x} ended with an exception. {run.Failure}");
-            part.Answer.Add(report, found);
+            part.Answer.Add(run, found);
             return true;
         }
     }

@@ -1,5 +1,6 @@
 using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Strategies.Estimates;
 
@@ -49,26 +50,26 @@ internal class SweepTotals
         SweepStop.Of(Counts, Behaviours, Situations, strategy, BrokenCount > 0);
 
     /// <summary>Adds the next execution.</summary>
-    /// <param name="report">The result of the execution.</param>
+    /// <param name="run">The execution. If an exception has ended it, only its violation is counted.</param>
     /// <param name="failure">
     /// The failure to store if the execution broke a law whose limit is not reached; otherwise null.
     /// </param>
-    public void Add(ExecutionReport report, FoundFailure? failure)
+    public void Add(SuiteRun run, FoundFailure? failure)
     {
-        Counts = Counts.Plus(SweepCounts.Of(report));
-        Coverage.Add(report.Coverage);
+        var report = run.Report as ExecutionReport;
+        Counts = Counts.Plus(report is null ? new SweepCounts { Executions = 1 } : SweepCounts.Of(report));
+        Coverage.Add(report?.Coverage ?? new());
+        Behaviours.Add(report?.Class ?? 0);
+        Situations.Add(report?.Situation ?? 0);
         if (failure is not null)
         {
             Failures.Add(failure);
         }
 
-        if (!report.Holds)
+        if (run.Failure is { } violation)
         {
-            AddBroken(report.Violations[0].Law.Name, 1);
+            AddBroken(violation.Law, 1);
         }
-
-        Behaviours.Add(report.Class);
-        Situations.Add(report.Situation);
     }
 
     /// <summary>Adds the results of the part with the next seeds.</summary>
