@@ -12,16 +12,27 @@ public sealed class Runaways
     [InlineData(nameof(CompactionErrors.On_three_members))]
     [InlineData(nameof(CompactionErrors.Embedded_in_memory))]
     [InlineData(nameof(CompactionErrors.With_every_option))]
-    public async Task A_property_reports_the_limit_and_its_seed(string test)
+    public async Task A_loop_fails_the_property_with_its_seed(string test)
     {
-        await AssertReportsAsync("ReadForever", "It has run for 3 s of real time", TimeSpan.FromSeconds(3));
-        await AssertReportsAsync("AllocateForever", "It holds more than 256 MiB of memory", TimeSpan.FromMinutes(1));
+        var property = typeof(CompactionErrors).GetMethod(test)!;
+        var stepTime = TimeSpan.FromSeconds(5);
+        var (_, failure, _) = await PropertyRun.RunAsync(property, [], "ReadForever", stepTime: stepTime);
+        Assert.Matches(@"(?s)^BROKEN [^\n]* does not end[^\n]*It has run for 5 s.*\nby seed .*ReadForever", failure);
+    }
 
-        async Task AssertReportsAsync(string bug, string excess, TimeSpan stepTime)
-        {
-            var property = typeof(CompactionErrors).GetMethod(test)!;
-            var (_, failure, _) = await PropertyRun.RunAsync(property, [], bug, limits: (stepTime, 256 << 20));
-            Assert.Matches($"(?s)^BROKEN [^\\n]* does not end[^\\n]*{excess}.*\\nseed +0x.*\\nby seed .*{bug}", failure);
-        }
+    /// <summary>Only the end of its process stops such a step, so the property runs in another process.</summary>
+    [Theory]
+    [InlineData(nameof(CompactionErrors.Embedded_in_memory))]
+    [InlineData(nameof(CompactionErrors.With_every_option))]
+    public async Task A_step_that_allocates_without_end_is_reported_with_its_command(string test)
+    {
+        var filter = $"FullyQualifiedName={typeof(CompactionErrors)}.{test}";
+        var (exitCode, output, errors) = await Programs
+            .Of("dotnet", "test", typeof(Runaways).Assembly.Location, "--filter", filter)
+            .WithVariable(TestVariables.Mutant, "AllocateForever")
+            .WithVariable("DOTNET_GCHeapHardLimit", "0xC0000000")
+            .RunAsync();
+        Assert.NotEqual(0, exitCode);
+        Assert.Matches(@"(?s)BROKEN .*It holds more than 768 MiB.*\nby seed .*AllocateForever", output + errors);
     }
 }

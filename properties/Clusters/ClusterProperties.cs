@@ -2,7 +2,6 @@ using FsCheck;
 using FsCheck.Fluent;
 using Vigil.Properties.Support;
 using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Strategies;
@@ -57,6 +56,7 @@ public sealed class ClusterProperties(ITestOutputHelper output)
 
     private void CheckSweep(int executions, Strategy strategy) => LawAsserts.CheckSweep(
         SuiteCatalog.Clusters,
-        new SweepOptions { Executions = executions, Strategy = strategy },
+        executions,
+        strategy,
         CoverageCounts.OfClusters, reachesAllFrom: 500, output);
 }

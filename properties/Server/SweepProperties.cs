@@ -1,6 +1,5 @@
 using Vigil.Properties.Support;
 using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies;
 using Xunit;
@@ -34,7 +33,8 @@ public sealed class SweepProperties(ITestOutputHelper output)
 
     private void CheckSweep(int executions, Strategy strategy) => LawAsserts.CheckSweep(
         SuiteCatalog.Server,
-        new SweepOptions { Executions = executions, Strategy = strategy },
+        executions,
+        strategy,
         Enum.GetValues<CoveragePoint>().Except(CoverageCounts.OfClusters),
         reachesAllFrom: 5_000, output);
 }

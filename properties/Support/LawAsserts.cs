@@ -1,6 +1,7 @@
 using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Search.Sweeps;
 using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing;
@@ -25,29 +26,29 @@ internal static class LawAsserts
     /// <returns>The number of executions.</returns>
     public static int Check(Setup setup, int executions, Strategy strategy, Action<SuiteRun>? onRun = null)
     {
-        var scaled = Budget.Scale(new SweepOptions { Executions = executions, Strategy = strategy });
-        var loop = Sweep.LoopOf(scaled, TimeProvider.System);
+        var loop = Budget.Scale(executions, strategy);
         var search = new SuiteSearch(setup, setup.Suite.SupportsCoyote ? loop : loop with { Strategy = strategy });
         return Check(search, onRun);
     }
 
     /// <summary>Fails if a law is violated in a sweep, or if a situation never occurs.</summary>
     /// <param name="suite">The suite.</param>
-    /// <param name="options">The executions and the strategy, unless the environment sets other values.</param>
+    /// <param name="executions">The number of executions, unless the environment sets another number.</param>
+    /// <param name="strategy">The strategy, unless the environment sets another strategy.</param>
     /// <param name="coverage">The situations.</param>
     /// <param name="reachesAllFrom">The number of executions from which on each situation must have occurred.</param>
     /// <param name="output">Receives the count of each situation.</param>
     public static void CheckSweep(
-        WorkloadSuite suite, SweepOptions options, IEnumerable<CoveragePoint> coverage, int reachesAllFrom,
-        ITestOutputHelper output)
+        WorkloadSuite suite, int executions, Strategy strategy, IEnumerable<CoveragePoint> coverage,
+        int reachesAllFrom, ITestOutputHelper output)
     {
-        var totals = new SweepResult();
-        Check(new Setup(suite), options.Executions, options.Strategy, totals.Add);
-        output.WriteLine($"{totals.Executions} executions, {totals.Choices} choices");
+        var totals = new SweepTotals();
+        Check(new Setup(suite), executions, strategy, totals.Add);
+        output.WriteLine($"{totals.Counts.Executions} executions, {totals.Counts.Choices} choices");
         foreach (var point in coverage)
         {
             output.WriteLine($"{point}: {totals.Coverage[point]}");
-            if (totals.Executions >= reachesAllFrom)
+            if (totals.Counts.Executions >= reachesAllFrom)
             {
                 Assert.True(totals.Coverage[point] > 0, $"The sweep never reached {point}.");
             }

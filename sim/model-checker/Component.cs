@@ -91,13 +91,18 @@ internal sealed class Component<TInput, TOutput, TView> : IComponent
         {
             var actor = Rebuild(path.Earlier);
             var outputs = actor.Outputs = [];
-            Watchdog.Guard(() => actor.Apply(path.Last));
+            Watchdog.BeginStep();
+            actor.Apply(path.Last);
             actor.Outputs = null;
             return (addsState ? NumberOf(actor, path) : _numbers.Find(_hasher.Hash(actor.State)), [.. outputs]);
         }
         catch (Exception thrown) when (StateViolation.Of(thrown) is null && thrown is not OutOfMemoryException)
         {
             throw new StateViolationException(Law.InvariantHeld, ExceptionText.Of(thrown));
+        }
+        finally
+        {
+            Watchdog.EndStep();
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Vigil.Sim.Testing.Hosting;
 
 namespace Vigil.Sim.Harness.ModelChecking;
 
@@ -29,14 +30,7 @@ internal sealed class StateSearch<TState, TAction>(StateSpace<TState, TAction> s
             Discover(initial, StateGraph.NoParent);
         }
 
-        while (_nextLevel.Count > 0 && _failure is null && _numbers.Count <= options.MaxStates)
-        {
-            (_level, _nextLevel) = (_nextLevel, _level);
-            _nextLevel.Clear();
-            _depth++;
-            ExpandLevel();
-        }
-
+        Watchdog.GuardSteps(ExpandLevels);
         if (_failure is null && _graph.FindPathAroundFairCycle() is { } lasso)
         {
             _failure = new Failure(StateViolation.Cycle, lasso);
@@ -49,6 +43,17 @@ internal sealed class StateSearch<TState, TAction>(StateSpace<TState, TAction> s
             ComponentSteps = space.Components.Sum(static component => component.Steps),
             Audit = _failure is null ? HashAudit.Of(space.Components, options.MaxAuditedSteps) : default,
         };
+    }
+
+    private void ExpandLevels()
+    {
+        while (_nextLevel.Count > 0 && _failure is null && _numbers.Count <= options.MaxStates)
+        {
+            (_level, _nextLevel) = (_nextLevel, _level);
+            _nextLevel.Clear();
+            _depth++;
+            ExpandLevel();
+        }
     }
 
     private void ExpandLevel()

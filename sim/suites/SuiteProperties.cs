@@ -1,8 +1,6 @@
-using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Suites.Auth;
 using Vigil.Sim.Harness.Suites.Embedded;
-using Vigil.Sim.Harness.Suites.Raft;
 using Vigil.Sim.Harness.Suites.Recipes;
 
 namespace Vigil.Sim.Harness.Suites;
@@ -58,13 +56,5 @@ internal static class SuiteProperties
         ["Released"] = "No claim, barrier or lease outlasts its release.",
         ["SameRange"] = "A streamed or cached range equals one read at its revision.",
         ["Serializable"] = "The commits of transactional memory are serializable.",
-    };
-
-    /// <summary>Translates the name of a property in a schedule file of a released build.</summary>
-    public static string CurrentName(string name, Suite suite) => name switch
-    {
-        "Documented" or "Held" when suite is TestSuite test => test.OwnLaws[0],
-        nameof(RaftLaw.Thrift) => RaftLaw.NoRedundantMessages.Name,
-        _ => Law.CurrentName(name),
     };
 }

@@ -12,7 +12,7 @@ public sealed partial class LayerTests
 
     [Fact]
     public void The_folders_of_the_harness_are_layers() => AssertOrder(
-        [.. Subfolders("sim/harness", "Harness", "Instrumentation Workloads Checks Clusters", except: "Released")]);
+        [.. Subfolders("sim/harness", "Harness", "Instrumentation Workloads Checks Clusters")]);
 
     [Fact]
     public void The_folders_of_the_sweeps_are_layers() =>
@@ -22,7 +22,7 @@ public sealed partial class LayerTests
     public void No_command_uses_a_later_command() => AssertOrder(
     [
         new Layer("sim/cli/[^/]+$", "Sim.Cli"),
-        .. Subfolders("sim/cli", "Cli", "RaceFinder Sweeps Mutation Run Compare Exhaust Museum Score Audit Entry"),
+        .. Subfolders("sim/cli", "Cli", "RaceFinder Sweeps Mutation Run Compare Exhaust EtcdBugs Score Audit Entry"),
     ]);
 
     private static void AssertOrder(params Layer[] layers)
@@ -46,14 +46,14 @@ public sealed partial class LayerTests
     }
 
     /// <summary>Returns a layer for each subfolder, and asserts that the order names all subfolders.</summary>
-    private static IEnumerable<Layer> Subfolders(string root, string parent, string order, string? except = null)
+    private static IEnumerable<Layer> Subfolders(string root, string parent, string order)
     {
         var names = order.Split(' ');
         var existing =
             from file in Files
             where file.Path.StartsWith($"{root}/", StringComparison.Ordinal)
             let parts = file.Path[(root.Length + 1)..].Split('/')
-            where parts.Length > 1 && parts[0] != except
+            where parts.Length > 1
             select parts[0];
         Assert.Equal(names.Order(), existing.Distinct().Order());
         return names.Select(name => new Layer($"{root}/{name}/", $"{parent}.{name}"));

@@ -13,14 +13,7 @@ public sealed class ClusterShrinkTests
     [Fact]
     public void A_cluster_failure_shrinks_to_a_few_steps()
     {
-        const string Mutant = "CompactLocally";
-        var options = new SweepOptions
-        {
-            Mutant = Mutant,
-            Laws = DeliberateBugs.OfSweep(Mutant)?.Laws ?? [],
-            Scope = DeliberateBugs.ScopeFor(Mutant),
-        };
-        var failure = Sweep.Run(options, TimeProvider.System).Failure;
+        var failure = SuiteSearch.Of(DeliberateBugs.OfSweep("CompactLocally")!.Setup, 1000).Run().Failure;
         Assert.NotNull(failure);
         Assert.True(failure.Steps > 40, "This one is large, or there is nothing to see.");
         var smallest = FailureShrinker.Within(300).Shrink(failure).Smallest;

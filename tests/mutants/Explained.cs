@@ -1,6 +1,8 @@
+using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Reports.Explain;
 using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing.Explain;
 using Vigil.Tests.Support;
@@ -19,14 +21,17 @@ internal sealed class Explained
 
     public string Page => PageWriter.Write(Data);
 
+    /// <summary>The default workloads of one server, with a mutant.</summary>
+    public static Setup OnServer(string mutant) =>
+        new(SuiteCatalog.Server) { Mutant = DeliberateBugs.Activate(mutant, SuiteCatalog.Server) };
+
     /// <summary>The schedule of the first failure in which a mutant breaks a law.</summary>
     public static Schedule Find(string mutant, string law)
     {
-        var options = new SweepOptions { Mutant = mutant, Executions = 2000, Laws = [law] };
-        var result = Sweep.Run(options, TimeProvider.System);
+        var result = SuiteSearch.Of(OnServer(mutant) with { Laws = [law] }, 2000).Run();
         var failure = result.Failure ?? throw new InvalidOperationException($"{law} did not notice {mutant}.");
         var smallest = FailureShrinker.Within(2000).Shrink(failure).Smallest;
-        return Schedule.Of(smallest, result.FailureSeed, nameof(Strategy.Random));
+        return Schedule.Of(smallest, result.Seed, nameof(Strategy.Random));
     }
 
     /// <summary>Explains a schedule.</summary>

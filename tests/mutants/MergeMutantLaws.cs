@@ -20,7 +20,7 @@ public sealed class MergeMutantLaws
     {
         var first = isPastTheLastSeed ? ulong.MaxValue - 15 : 1;
         var plan = new SweepPlan(
-            first, 30, Strategy.Random, "StaleRange", Schedule.ModuleVersions());
+            first, 30, Strategy.Random, "StaleRange", BuildFingerprint.OfThisBuild());
         Assert.Equal(MergeLaws.Text(plan, 1), MergeLaws.Text(plan, (count.Get % 9) + 2));
     }
 }

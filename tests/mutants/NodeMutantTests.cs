@@ -55,15 +55,10 @@ public sealed class NodeMutantTests
     [Fact]
     public void Forged_messages_break_laws_if_proofs_are_not_verified()
     {
-        var result = Sweep.Run(
-            new SweepOptions
-            {
-                Mutant = "TrustAnyProof",
-                Executions = 1000,
-                Laws = ["LinearizableRevisions", "MembersAgree", "InvariantHeld", "Convergence"],
-                Scope = DeliberateBugs.ScopeFor("TrustAnyProof"),
-            },
-            TimeProvider.System);
-        Assert.NotNull(result.Failure);
+        var setup = DeliberateBugs.SetupFor("TrustAnyProof", members: []) with
+        {
+            Laws = ["LinearizableRevisions", "MembersAgree", "InvariantHeld", "Convergence"],
+        };
+        Assert.NotNull(SuiteSearch.Of(setup, 1000).Run().Failure);
     }
 }

@@ -67,8 +67,7 @@ public sealed class ReplayLaws
     [Fact]
     public void A_failure_found_by_Coyote_replays_without_Coyote()
     {
-        var options = new SweepOptions { Mutant = Mutant, Strategy = Strategy.CoyoteRandom };
-        var failure = Sweep.Run(options, TimeProvider.System).Failure;
+        var failure = SuiteSearch.Of(Explained.OnServer(Mutant), 1000, Strategy.CoyoteRandom).Run().Failure;
         Assert.NotNull(failure);
         var schedule = Schedule.Of(failure, 1, nameof(Strategy.CoyoteRandom));
         Assert.Equal(
@@ -79,7 +78,7 @@ public sealed class ReplayLaws
     [Fact]
     public void A_shrunk_workload_breaks_the_same_law()
     {
-        var failure = Sweep.Run(new SweepOptions { Mutant = Mutant }, TimeProvider.System).Failure;
+        var failure = SuiteSearch.Of(Explained.OnServer(Mutant), 1000).Run().Failure;
         Assert.NotNull(failure);
         var smallest = FailureShrinker.Within(20_000).Shrink(failure).Smallest;
         Assert.Equal(failure.Findings[0].Law, smallest.Findings[0].Law);
@@ -88,8 +87,8 @@ public sealed class ReplayLaws
 
     private static (Schedule Schedule, SuiteRun Report) FindFailure()
     {
-        var result = Sweep.Run(new SweepOptions { Mutant = Mutant }, TimeProvider.System);
+        var result = SuiteSearch.Of(Explained.OnServer(Mutant), 1000).Run();
         Assert.NotNull(result.Failure);
-        return (Schedule.Of(result.Failure, result.FailureSeed, nameof(Strategy.Random)), result.Failure);
+        return (Schedule.Of(result.Failure, result.Seed, nameof(Strategy.Random)), result.Failure);
     }
 }

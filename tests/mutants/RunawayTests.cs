@@ -9,45 +9,44 @@ namespace Vigil.Tests.Mutants;
 public sealed class RunawayTests
 {
     /// <summary>An execution may hold a quarter of this limit.</summary>
-    private const string HeapLimit = "0x80000000";
+    private const string HeapLimit = "0xC0000000";
 
-    private const string Memory = "It holds more than 512 MiB of memory";
+    private const string Time = "It has run for 5 s of real time";
 
-    [Theory]
-    [InlineData("ReadForever", "It has run for 2 s of real time", 2)]
-    [InlineData("AllocateForever", Memory, 60)]
-    public void The_search_names_the_step_and_both_of_its_commands_repeat_it(string bug, string excess, int seconds)
+    [Fact]
+    public void A_search_names_a_step_that_loops_and_both_of_its_commands_repeat_it()
     {
         using var folder = new TemporaryFolder();
-        var limit = $"--step-seconds {seconds}";
-        var report = Run(folder, $"run --mutant {bug} --strategy CoyoteRandom {limit}", ExitCodes.Hung);
-        Assert.Matches($@"^A property was violated .*\nfound .* does not end: server, .*{excess}.*\n +seed 0x", report);
+        var report = Run(folder, "run --mutant ReadForever --strategy CoyoteRandom --step-seconds 5");
+        Assert.Matches($@"^A property was violated .*\nfound .* does not end: server, .*{Time}.*\n +seed 0x", report);
 
         var file = Assert.Single(Directory.GetFiles(Path.Combine(folder.Path, "failures")));
         var bySeed = report.Split('\n').Last(static line => line.StartsWith("by seed", StringComparison.Ordinal));
         Assert.All(
             [$"replay {Path.GetRelativePath(folder.Path, file)}", $"replay{bySeed.Split(" replay")[^1]}"],
-            line => Assert.Contains(excess, Run(folder, $"{line} {limit}", ExitCodes.Hung), StringComparison.Ordinal));
+            line => Assert.Contains(Time, Run(folder, $"{line} --step-seconds 5"), StringComparison.Ordinal));
     }
 
     [Theory]
-    [InlineData("run --suite Store", ExitCodes.Hung)]
-    [InlineData("run --members 3", ExitCodes.Hung)]
-    [InlineData("run --guided", ExitCodes.Hung)]
-    [InlineData("exhaust --scope compact", ExitCodes.Hung)]
-    [InlineData("exhaust --scope watch-resync", ExitCodes.Hung)]
-    [InlineData("sweep --out parts", ExitCodes.Broken)]
-    public void A_command_reports_an_execution_that_holds_too_much_memory(string line, int exitCode)
+    [InlineData("run", "\nseed +0x.*\nby seed ")]
+    [InlineData("run --suite Store", "\nseed +0x.*\nby seed ")]
+    [InlineData("run --members 3", "\nseed +0x.*\nby seed ")]
+    [InlineData("sweep --out parts", "\nseed +0x")]
+    [InlineData("run --guided", "")]
+    [InlineData("exhaust --scope compact", "")]
+    [InlineData("exhaust --scope watch-resync", "")]
+    public void A_command_reports_a_step_that_allocates_without_end(string line, string origin)
     {
         using var folder = new TemporaryFolder();
-        Assert.Contains(Memory, Run(folder, $"{line} --mutant AllocateForever", exitCode), StringComparison.Ordinal);
+        var report = Run(folder, $"{line} --mutant AllocateForever");
+        Assert.Matches($"BROKEN .* It holds more than 768 MiB of memory.*{origin}", report);
     }
 
-    private static string Run(TemporaryFolder folder, string line, int exitCode)
+    private static string Run(TemporaryFolder folder, string line)
     {
         var (actual, output, errors) = SimProcessRun.Of(line.Split(' '))
             .WithWorkingDirectory(folder.Path).WithVariable("DOTNET_GCHeapHardLimit", HeapLimit).Run();
-        Assert.True(actual == exitCode, $"{line} exited with {actual}.\n{output}{errors}");
-        return output;
+        Assert.True(actual == ExitCodes.Hung, $"{line} exited with {actual}.\n{output}{errors}");
+        return output + errors;
     }
 }

@@ -69,9 +69,9 @@ public sealed class ShrinkCommandTests
 
     private static Schedule Find()
     {
-        var result = Sweep.Run(new SweepOptions { Mutant = Mutant, Seed = 1_000_004 }, TimeProvider.System);
+        var result = SuiteSearch.Of(Explained.OnServer(Mutant), 1000, seed: 1_000_004).Run();
         Assert.NotNull(result.Failure);
-        return Schedule.Of(result.Failure, result.FailureSeed, nameof(Strategy.Random));
+        return Schedule.Of(result.Failure, result.Seed, nameof(Strategy.Random));
     }
 
     private static int Size(string path) => Schedule.Read(File.ReadAllText(path)).Run().Steps;

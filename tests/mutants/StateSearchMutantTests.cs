@@ -88,13 +88,13 @@ public sealed class StateSearchMutantTests
         var page = Explained.Of(failure.Schedule).Data;
 
         AssertReplays(failure);
-        Assert.Equal(steps, failure.Run.Steps);
+        Assert.Equal(steps, failure.Schedule.Run().Steps);
         Assert.Equal(failure.Schedule.Law, Assert.Single(page.Violations).Law);
         Assert.Contains(page.Moments, moment => moment.Lane == lane);
         Assert.Contains("vigil-sim replay", failure.Report, StringComparison.Ordinal);
     }
 
-    private static SavedFailure Find(string name, string bug)
+    private static (Schedule Schedule, string Report) Find(string name, string bug)
     {
         using var enabled = ActiveMutant.SwitchOn(bug);
         var scope = StateSuite.FindScope(name)!;
@@ -105,7 +105,7 @@ public sealed class StateSearchMutantTests
         return pipeline.Report(scope, found, new ActiveMutant(bug));
     }
 
-    private static void AssertReplays(SavedFailure failure)
+    private static void AssertReplays((Schedule Schedule, string Report) failure)
     {
         var replayed = ReplayResult.Of(Schedule.Read(failure.Schedule.Write()), maxExecutions: 0);
 

@@ -37,6 +37,10 @@ public sealed class StoredScheduleTests
         Assert.NotNull(StoredSchedule.FindProblem(Duplicate with { Law = "LeaseEnds" }));
 
     [Fact]
+    public void A_schedule_with_an_unknown_law_is_reproduced_by_any_violation() => Assert.NotNull(
+        ReplayResult.Of(Schedule.Read((Duplicate with { Law = "Unknown" }).Write())).Report.Failure);
+
+    [Fact]
     public void A_schedule_that_also_fails_with_the_bug_off_is_a_problem() => Assert.StartsWith(
         "The schedule also fails with the bug disabled",
         StoredSchedule.FindProblem(Duplicate with { Check = new("Never", _ => ["It always fails."]) }),

@@ -21,9 +21,9 @@ public sealed class TestCodeTests
     [InlineData("SnapshotLimited")]
     public void A_generated_test_fails_until_the_bug_is_fixed(string mutant)
     {
-        var result = Sweep.Run(new SweepOptions { Mutant = mutant }, TimeProvider.System);
+        var result = SuiteSearch.Of(Explained.OnServer(mutant), 1000).Run();
         Assert.NotNull(result.Failure);
-        var schedule = Schedule.Of(result.Failure, result.FailureSeed, nameof(Strategy.Random));
+        var schedule = Schedule.Of(result.Failure, result.Seed, nameof(Strategy.Random));
         var failure = Assert.Throws<TargetInvocationException>(() => Run(TestCode.Write(schedule)));
         Assert.Contains($"BROKEN    {schedule.Law}", failure.InnerException?.Message, StringComparison.Ordinal);
         Run(TestCode.Write(schedule with { Mutant = "" }));

@@ -21,17 +21,11 @@ public sealed class WorkerMutantTests
     [Trait("Category", "Long")]
     public void A_mutant_is_found_in_the_same_execution_with_several_workers(string mutant, Strategy strategy)
     {
-        var options = new SweepOptions
-        {
-            Executions = 1_000,
-            Mutant = mutant,
-            Strategy = strategy,
-            Scope = DeliberateBugs.ScopeFor(mutant),
-        };
-        var alone = SweepWorkerTests.Words(options, 1);
+        var search = SuiteSearch.Of(DeliberateBugs.SetupFor(mutant, members: []), 1_000, strategy);
+        var alone = SweepWorkerTests.Words(search, 1);
         Assert.DoesNotContain("held", alone, StringComparison.Ordinal);
-        Assert.Equal(alone, SweepWorkerTests.Words(options, 2));
-        Assert.Equal(alone, SweepWorkerTests.Words(options, 3));
+        Assert.Equal(alone, SweepWorkerTests.Words(search, 2));
+        Assert.Equal(alone, SweepWorkerTests.Words(search, 3));
     }
 
     [Theory]

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Vigil.Seams.Hosting;
 using Vigil.Sim.Harness.Clusters;
-using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing;
 
@@ -25,28 +24,26 @@ internal static class Budget
         _ => throw new InvalidOperationException($"{TestVariables.Scale} must be a whole number from 1 to 10000."),
     };
 
-    public static SweepOptions Scale(SweepOptions options)
+    /// <summary>The loop of a search with its usual number of executions and its usual strategy.</summary>
+    public static SearchLoop Scale(int executions, Strategy strategy = Strategy.Random)
     {
-        var executions = ReadNumber(TestVariables.Executions) ?? ((ulong)options.Executions * Multiplier);
-        var seed = MovedSeed ?? options.Seed;
-        var seconds = ReadNumber(TestVariables.Seconds);
         var (shard, shards) = ReadShard();
-        var each = Math.Max(1, executions / shards);
-        return options with
+        var each = Math.Max(1, (ReadNumber(TestVariables.Executions) ?? ((ulong)executions * Multiplier)) / shards);
+        var name = Environment.GetEnvironmentVariable(TestVariables.Strategy);
+        return new SearchLoop(
+            string.IsNullOrEmpty(name) ? strategy : Enum.Parse<Strategy>(name, ignoreCase: true),
+            unchecked((MovedSeed ?? 1) + ((shard - 1) * each)),
+            (int)each,
+            TimeProvider.System)
         {
-            Executions = (int)each,
-            Seed = unchecked(seed + ((shard - 1) * each)),
-            Time = seconds is { } limit ? TimeSpan.FromSeconds(limit) : null,
-            Strategy = Environment.GetEnvironmentVariable(TestVariables.Strategy) is { Length: > 0 } name
-                ? Enum.Parse<Strategy>(name, ignoreCase: true)
-                : options.Strategy,
+            Time = ReadNumber(TestVariables.Seconds) is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
         };
     }
 
     /// <summary>The options for a test in the simulated world, with its usual number of executions.</summary>
     public static SimulationOptions For(int executions)
     {
-        var sweep = Scale(new SweepOptions { Executions = executions });
+        var sweep = Scale(executions);
         return VigilCluster.Options with { Executions = sweep.Executions, Seed = sweep.Seed, Time = sweep.Time };
     }
 

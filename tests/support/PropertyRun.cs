@@ -48,7 +48,7 @@ internal sealed class PropertyRun(SeededRun seeded)
     /// <summary>The first case that failed; null while none has.</summary>
     public (string Check, int Size, string Message)? FirstFailure { get; private set; }
 
-    /// <summary>Whether the watchdog has aborted an execution. Shrinking then ends, since each takes as long.</summary>
+    /// <summary>Whether the watchdog has abandoned an execution. Each takes as long, so shrinking ends.</summary>
     public bool HasRunaway { get; set; }
 
     /// <summary>The command that repeats this run, in any shell and folder.</summary>
@@ -66,7 +66,7 @@ internal sealed class PropertyRun(SeededRun seeded)
     /// <param name="bug">The deliberate bug to switch on; empty for none.</param>
     /// <param name="expectedCheck">See <see cref="ExpectedCheck"/>.</param>
     /// <param name="log">Receives the inputs; required only for a verbose property.</param>
-    /// <param name="limits">The time of a step and the memory of an execution; null for the defaults.</param>
+    /// <param name="stepTime">The real time that a step may take; null for the default.</param>
     /// <returns>Its output, its failure or null, and the shrunk input. A tuple can cross load contexts.</returns>
     public static async Task<PropertyResult> RunAsync(
         MethodInfo property,
@@ -74,14 +74,14 @@ internal sealed class PropertyRun(SeededRun seeded)
         string bug,
         string? expectedCheck = null,
         TestOutputHelper? log = null,
-        (TimeSpan StepTime, long Bytes)? limits = null)
+        TimeSpan? stepTime = null)
     {
         var type = property.ReflectedType ?? throw new ArgumentException("It is in no class.", nameof(property));
         if (bug.Length > 0 && MutantSwitch.Find() is not { Names.Count: > 0 }
             && AssemblyLoadContext.GetLoadContext(type.Assembly) == AssemblyLoadContext.Default)
         {
             return await (Task<PropertyResult>)Reloaded(typeof(PropertyRun), nameof(RunAsync))
-                .Invoke(null, [Reloaded(type, property.Name), arguments, bug, expectedCheck, log, limits])!;
+                .Invoke(null, [Reloaded(type, property.Name), arguments, bug, expectedCheck, log, stepTime])!;
         }
 
         var settings = TestSettings.OfProcess();
@@ -90,7 +90,7 @@ internal sealed class PropertyRun(SeededRun seeded)
         {
             SeedVariable = TestVariables.Seed,
             Variables = Budget.VariablesFor(bug),
-            Limits = limits is var (stepTime, bytes) ? new(stepTime) { Bytes = bytes } : null,
+            Limits = stepTime is { } time ? new(time) : null,
         };
         var run = new PropertyRun(seeded) { Bug = bug, ExpectedCheck = expectedCheck };
         Running.Value = run;

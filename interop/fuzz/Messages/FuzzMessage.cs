@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Vigil.Interop.Fuzz.Wire;
+using Vigil.Sim.Engine.Choices;
 
 namespace Vigil.Interop.Fuzz.Messages;
 
@@ -93,17 +94,7 @@ internal sealed record FuzzMessage(int Number, int Port, bool IsForPeers, FuzzKi
         _ => Frames.Frame(Frames.Priority, 0, 1, [0, 0, 0, 3, 16]),
     };
 
-    /// <summary>
-    /// Mixes two numbers into one that differs a lot from those of its neighbours. Source: SplitMix64.
-    /// </summary>
-    private static int Mix(int seed, int number)
-    {
-        unchecked
-        {
-            var mixed = (((ulong)(uint)seed << 32) | (uint)number) + 0x9E3779B97F4A7C15;
-            mixed = (mixed ^ (mixed >> 30)) * 0xBF58476D1CE4E5B9;
-            mixed = (mixed ^ (mixed >> 27)) * 0x94D049BB133111EB;
-            return (int)(mixed ^ (mixed >> 31));
-        }
-    }
+    /// <summary>Mixes two numbers into one that differs a lot from those of its neighbours.</summary>
+    private static int Mix(int seed, int number) =>
+        unchecked((int)SplitMix.Mix((((ulong)(uint)seed << 32) | (uint)number) + SplitMix.Increment));
 }

@@ -84,6 +84,7 @@ internal sealed class SeededRun
     public async Task<(string Output, string? Failure)> RunAsync(object[] constructorArguments, TestOutputHelper log)
     {
         Running.Value = this;
+        Watchdog.ReproduceWith(_ => Command);
         var config = ReadConfig(log);
         var instance = _property.IsStatic ? null : Activator.CreateInstance(_class, constructorArguments);
         using var disposable = instance as IDisposable;
@@ -160,9 +161,8 @@ internal sealed class SeededRun
         }
 
         (string, string?) result = default;
-        return Watchdog.Run(Limits, () => result = Search(config, instance)) is { } hung
-            ? ("", Report(hung.Message))
-            : result;
+        Watchdog.Within(Limits, () => result = Search(config, instance));
+        return result;
     }
 
     private (string Output, string? Failure) Search(Config config, object? instance)
@@ -199,11 +199,11 @@ internal sealed class SeededRun
 
         SimulationFailure Shrink(Func<SimWorld, Task> test, SimulationOptions options)
         {
-            // An abandoned execution has no report. If one hangs during shrinking, the original failure is kept.
+            // A failure that was read from a file has no report.
             var smallest = found;
             if (found.Report is { } report)
             {
-                Watchdog.Run(
+                Watchdog.Within(
                     new(options.StepTimeMax),
                     () => smallest = TestFailures.Shrink(report, found.Seed, options, test, found.Execution));
             }

@@ -26,7 +26,7 @@ internal sealed record AuditPlan(
     public string Title { get; init; } = "";
 
     /// <summary>The law that it broke; empty for none.</summary>
-    public string Law { get; init => field = Harness.Checks.Oracle.Law.CurrentName(value); } = "";
+    public string Law { get; init; } = "";
 
     /// <summary>The server that broke the law, with its version.</summary>
     public string FoundOn { get; init; } = "";

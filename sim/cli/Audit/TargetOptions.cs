@@ -141,10 +141,10 @@ internal static class TargetOptions
     }
 
     private static string[] Laws(string[] names) =>
-        names.FirstOrDefault(name => Law.All.All(law => law.Name != Law.CurrentName(name))) is { } unknown
+        names.FirstOrDefault(name => Law.All.All(law => law.Name != name)) is { } unknown
             ? throw new AuditException(
                 $"--except: there is no property {unknown}. For the list, see docs/reference/guarantees.md.")
-            : Array.ConvertAll(names, Law.CurrentName);
+            : names;
 
     private static string Data(ParseResult parsed)
     {

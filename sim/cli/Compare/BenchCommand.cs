@@ -1,14 +1,14 @@
 using System.CommandLine;
 using System.Globalization;
-using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Strategies;
 
 namespace Vigil.Sim.Cli.Compare;
 
 /// <summary>
-/// <c>sim bench</c>: measures the speed of both engines, of a cluster in both, and of the oracle on this machine.
+/// <c>sim bench</c>: measures the speed of both schedulers, on one server and on a cluster.
 /// </summary>
 internal static class BenchCommand
 {
@@ -19,13 +19,6 @@ internal static class BenchCommand
         HelpName = "count",
     };
 
-    private static readonly Option<int> CheckerOperations = new("--checker")
-    {
-        Description = "Also measure how long it takes to check a history of this many operations, of which 10% have an "
-            + "unknown outcome. The default, 0, skips this measurement.",
-        HelpName = "operations",
-    };
-
     public static Command Create()
     {
         var command = new Command(
@@ -33,46 +26,36 @@ internal static class BenchCommand
             "Measures the speed of the simulator. Reports executions and choices per second, for one in-memory server "
             + "and for a cluster of three members.")
         {
-            Rounds, CheckerOperations, SearchOptions.Workers,
+            Rounds, SearchOptions.Workers,
         };
         command.SetAction(parsed => parsed.GetValue(Rounds) < 1
             ? SearchOptions.ReportError("--rounds must be at least 1.")
             : SearchOptions.ReadWorkers(parsed) is { } workers
-            ? Run(
-                parsed.GetValue(Rounds),
-                parsed.GetValue(CheckerOperations),
-                workers,
-                parsed.GetValue(SearchOptions.Workers))
+            ? Run(parsed.GetValue(Rounds), workers, parsed.GetValue(SearchOptions.Workers))
             : ExitCodes.Unusable);
         return command;
     }
 
-    private static int Run(int rounds, int checkerOperations, IWorkers workers, int count)
+    private static int Run(int rounds, IWorkers workers, int count)
     {
-        var server = new SweepOptions { Workload = FixedWorkloads.Reconnects, Executions = 300 };
+        var server = new Row("random walk", FixedWorkloads.Reconnects, Executions: 300);
         MeasureByTurns(
             rounds,
             [
-                new("random walk", server),
-                new($"random walk, {count} workers", server, workers),
-                new("Pct3", server with { Strategy = Strategy.Pct3 }),
-                new($"Pct3, {count} workers", server with { Strategy = Strategy.Pct3 }, workers),
-                .. Searches.OfCoyote.Select(by => new Row($"{by}", server with { Strategy = by })),
+                server,
+                server with { Name = $"random walk, {count} workers", Workers = workers },
+                server with { Name = "Pct3", Strategy = Strategy.Pct3 },
+                server with { Name = $"Pct3, {count} workers", Strategy = Strategy.Pct3, Workers = workers },
+                .. Searches.OfCoyote.Select(by => server with { Name = $"{by}", Strategy = by }),
             ]);
-        var cluster = new SweepOptions { Workload = FixedWorkloads.Cluster, Executions = 30 };
+        var cluster = new Row("3 members, random walk", FixedWorkloads.Cluster, Executions: 30);
         MeasureByTurns(
             rounds,
             [
-                new("3 members, random walk", cluster),
-                new($"3 members, {count} workers", cluster, workers),
-                new("3 members, CoyoteRandom", cluster with { Strategy = Strategy.CoyoteRandom }),
+                cluster,
+                cluster with { Name = $"3 members, {count} workers", Workers = workers },
+                cluster with { Name = "3 members, CoyoteRandom", Strategy = Strategy.CoyoteRandom },
             ]);
-        if (checkerOperations > 0)
-        {
-            Console.WriteLine(
-                CheckerBenchmark.Run(checkerOperations, unknownPercent: 10, seed: 1, TimeProvider.System));
-        }
-
         return ExitCodes.Held;
     }
 
@@ -97,18 +80,21 @@ internal static class BenchCommand
     private static Sample Measure(Row row, ulong seed)
     {
         var (paused, allocated) = (GC.GetTotalPauseDuration(), GC.GetTotalAllocatedBytes());
-        var result = Sweep.Run(
-            row.Options with { Seed = seed, CheckEvery = 0 }, TimeProvider.System, onProgress: null, row.Workers);
+        var setup = new Setup(SuiteCatalog.For(row.Workload)) { Workload = row.Workload };
+        var loop = new SearchLoop(row.Strategy, seed, row.Executions, TimeProvider.System) { Workers = row.Workers };
+        var choices = 0L;
+        var result = new SuiteSearch(setup, loop) { CheckEvery = 0 }.Run(run => choices += run.Choices.Count);
         return result.Failure is { } failure
             ? throw new InvalidOperationException($"A property was violated while measuring: {failure.Findings[0]}")
             : new Sample(
                 result.Executions / result.Elapsed.TotalSeconds,
-                (double)result.Choices / result.Executions,
+                (double)choices / result.Executions,
                 (GC.GetTotalAllocatedBytes() - allocated) / result.Executions,
                 (GC.GetTotalPauseDuration() - paused) / result.Elapsed);
     }
 
-    private sealed record Row(string Name, SweepOptions Options, IWorkers? Workers = null);
+    private sealed record Row(
+        string Name, Workload Workload, int Executions, Strategy Strategy = default, IWorkers? Workers = null);
 
     private sealed record Sample(double Rate, double Choices, long Bytes, double InGc);
 }

@@ -16,7 +16,7 @@ internal static class Examples
         ["audit diff"] = ["audit diff --vigil /usr/local/bin/vigil --rounds 20"],
         ["audit replay"] = ["audit replay docs/audit/tombstone.story.json --etcd /usr/bin/etcd --runs 10"],
         ["audit shrink"] = ["audit shrink audits/…/Unique.story.json --etcd /usr/bin/etcd --seconds 60"],
-        ["bench"] = ["bench", "bench --rounds 9 --checker 1000000"],
+        ["bench"] = ["bench", "bench --rounds 9"],
         ["check"] = ["check MyTests.dll"],
         ["compare"] = ["compare", "compare --seeds 5 -n 1000"],
         ["exhaust"] =
@@ -30,7 +30,7 @@ internal static class Examples
         ["merge"] = ["merge sweeps/one --out sweeps/one/merged.json", "merge sweeps/one --partial -w json"],
         ["etcd-bugs"] =
         [
-            "etcd-bugs --list", "etcd-bugs --out museum", "etcd-bugs --seeds 5 --exhibit 15220 18089 jetcd",
+            "etcd-bugs --list", "etcd-bugs --out etcd-bugs", "etcd-bugs --seeds 5 --exhibit 15220 18089 jetcd",
             "etcd-bugs --strategy Random Pct3 Surw -w json",
         ],
         ["bugs"] =

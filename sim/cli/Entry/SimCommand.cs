@@ -3,7 +3,7 @@ using Vigil.Cli;
 using Vigil.Sim.Cli.Audit;
 using Vigil.Sim.Cli.Compare;
 using Vigil.Sim.Cli.Exhaust;
-using Vigil.Sim.Cli.Museum;
+using Vigil.Sim.Cli.EtcdBugs;
 using Vigil.Sim.Cli.Mutation;
 using Vigil.Sim.Cli.RaceFinder;
 using Vigil.Sim.Cli.Run;
@@ -90,7 +90,7 @@ internal static class SimCommand
             ExhaustCommand.Create(),
             RaftCommand.Create(),
             MutantsCommand.Create(),
-            MuseumCommand.Create(),
+            EtcdBugsCommand.Create(),
             CompareCommand.Create(),
             BenchCommand.Create(),
             ScoreCommand.Create(),

@@ -10,7 +10,7 @@ namespace Vigil.Sim.Cli.Mutation;
 /// </summary>
 internal static partial class BuildWithBugs
 {
-    private static readonly string[] Commands = ["bugs", "mutants", "etcd-bugs", "museum"];
+    private static readonly string[] Commands = ["bugs", "etcd-bugs"];
     private static readonly string[] OptionPrefixes = ["--mutant", "--bug"];
 
     /// <summary>Whether this is the shipped build, and a command line needs another.</summary>

@@ -40,10 +40,10 @@ internal sealed class MutantRunner(IReadOnlyList<Strategy> strategies, int searc
     /// Whether the bugs are etcd's: results then have its keys, only the first failure of each is shrunk, and searches
     /// run one at a time, so that the CPU time of the process is theirs.
     /// </summary>
-    public bool IsMuseum { get; init; }
+    public bool IsOfEtcd { get; init; }
 
     /// <summary>Stores the results, and has those of earlier runs; null for none.</summary>
-    public MuseumFolder? Folder { get; init; }
+    public ResultFolder? Folder { get; init; }
 
     /// <summary>The exit code for results: every search must have found its bug.</summary>
     public static int ExitCodeOf(IReadOnlyList<MutantRow> rows) =>
@@ -54,7 +54,7 @@ internal sealed class MutantRunner(IReadOnlyList<Strategy> strategies, int searc
     public int Print(IReadOnlyList<MutantCase> cases)
     {
         var rows = Run(cases);
-        Console.Write(MutantTable.Write(rows, IsMuseum));
+        Console.Write(MutantTable.Write(rows));
         return ExitCodeOf(rows);
     }
 
@@ -67,7 +67,7 @@ internal sealed class MutantRunner(IReadOnlyList<Strategy> strategies, int searc
         var (done, missed) = (0L, 0L);
         return Progress.Show((long)rows.Length * searches, Labels, onProgress =>
         {
-            if (IsMuseum)
+            if (IsOfEtcd)
             {
                 Enumerable.Range(0, rows.Length).ToList().ForEach(Fill);
             }
@@ -91,7 +91,7 @@ internal sealed class MutantRunner(IReadOnlyList<Strategy> strategies, int searc
 
     private MutantRow RowOf(MutantCase mutant, int column, Action<Find> onFind)
     {
-        var key = IsMuseum ? KnownEtcdBugs.All.First(bug => bug.Mutant == mutant).Key : mutant.Name;
+        var key = IsOfEtcd ? KnownEtcdBugs.All.First(bug => bug.Mutant == mutant).Key : mutant.Name;
         var (strategy, budget) = (strategies[column], Executions ?? mutant.MaxExecutions);
         var before = Folder?.Read(key, budget) ?? [];
         var isFirst = !before.Any(static find => find.Steps > 0);
@@ -112,13 +112,13 @@ internal sealed class MutantRunner(IReadOnlyList<Strategy> strategies, int searc
             var begin = Environment.CpuUsage.TotalTime;
             var loop = new SearchLoop(strategy, seed, budget, TimeProvider.System) { Time = Time };
             var result = new SuiteSearch(mutant.Setup, loop) { CheckEvery = 0 }.Run();
-            var seconds = (Environment.CpuUsage.TotalTime - begin).TotalSeconds;
+            var seconds = IsOfEtcd ? (Environment.CpuUsage.TotalTime - begin).TotalSeconds : 0;
             var find = new Find(key, $"{strategy}", seed, budget, budget, seconds, Law: "");
             if (result.Failure is { } failure)
             {
                 var found = Schedule.Of(failure, result.Seed, find.Strategy);
                 find = find with { Executions = result.Executions, Law = found.Law };
-                if (column == 0 && ShrinkExecutions(mutant) > 0 && (isFirst || !IsMuseum))
+                if (column == 0 && ShrinkExecutions(mutant) > 0 && (isFirst || !IsOfEtcd) && !failure.IsRunaway)
                 {
                     find = Shrink(mutant, found, find, isKept: isFirst);
                     isFirst = false;
@@ -158,7 +158,7 @@ internal sealed class MutantRunner(IReadOnlyList<Strategy> strategies, int searc
 
     private void WarmUp(Suite suite)
     {
-        if (IsMuseum && _warm.Add(suite))
+        if (IsOfEtcd && _warm.Add(suite))
         {
             for (var seed = 1UL; seed <= WarmUps; seed++)
             {

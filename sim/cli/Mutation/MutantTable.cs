@@ -1,66 +1,57 @@
 using System.Globalization;
-using System.Text;
+using Spectre.Console;
 using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Mutation.Etcd;
 
 namespace Vigil.Sim.Cli.Mutation;
 
-/// <summary>Formats the results of searches for deliberate bugs as an aligned Markdown table.</summary>
+/// <summary>Formats the results of searches for seeded bugs as a Markdown table.</summary>
 internal static class MutantTable
 {
-    /// <summary>Formats the table and its summary. Columns that are empty in every row are left out.</summary>
-    /// <param name="rows">The results.</param>
-    /// <param name="isMuseum">Whether they have etcd's keys and CPU times of their own.</param>
-    public static string Write(IReadOnlyList<MutantRow> rows, bool isMuseum)
+    private static readonly (string Head, Justify Alignment, Func<MutantRow, string> Cell)[] Columns =
+    [
+        ("etcd bug", Justify.Left, static row => row.Key == row.Mutant.Name ? "" : row.Key),
+        ("mutant", Justify.Left, static row => row.Mutant.Name),
+        ("search", Justify.Left, static row => $"{row.Mutant.Suite}"),
+        ("strategy", Justify.Left, static row => row.Strategy),
+        ("found", Justify.Right, static row => $"{row.Found}/{row.Finds.Count}"),
+        ("executions", Justify.Right, static row => Count(row.Executions.Median)),
+        ("95 %", Justify.Left, static row => $"{Count(row.Executions.Low)} to {Count(row.Executions.High)}"),
+        ("worst", Justify.Right, static row => Count(row.Executions.Worst)),
+        ("CPU s", Justify.Right, static row => OfCpu(row, Seconds(row.Seconds.Median))),
+        ("95 %", Justify.Left, static row => OfCpu(row, $"{Seconds(row.Seconds.Low)} to {Seconds(row.Seconds.High)}")),
+        ("worst", Justify.Right, static row => OfCpu(row, Seconds(row.Seconds.Worst))),
+        ("detected by", Justify.Left, static row => string.Join(", ", row.Laws)),
+        ("steps", Justify.Right, static row => Median(row.Finds, static find => find.Steps)),
+        ("trace", Justify.Right, static row => Median(row.Finds, static find => find.StoryLines)),
+        ("choices", Justify.Right, static row => Median(row.Finds, static find => find.Choices)),
+        ("runs", Justify.Right, static row => Median(row.Finds, static find => find.ShrinkExecutions)),
+        ("scope", Justify.Left, static row => row.Mutant.Scope),
+    ];
+
+    /// <summary>Formats the table, and the sizes of the shrunk failures. Empty columns are left out.</summary>
+    public static string Write(IReadOnlyList<MutantRow> rows)
     {
-        string[][] columns =
-        [
-            .. new[]
-            {
-                Words("exhibit", row => isMuseum ? row.Key : ""),
-                Words("mutant", row => row.Mutant.Name),
-                Words("search", row => isMuseum ? "" : $"{row.Mutant.Suite}"),
-                Words("strategy", row => row.Strategy),
-                Numbers("found", row => $"{row.Found}/{row.Finds.Count}"),
-                Numbers("executions", row => Count(row.Executions.Median)),
-                Words("95 %", row => $"{Count(row.Executions.Low)} to {Count(row.Executions.High)}"),
-                Numbers("worst", row => Count(row.Executions.Worst)),
-                Numbers("CPU s", row => isMuseum ? Seconds(row.Seconds.Median) : ""),
-                Words("95 %", row => isMuseum ? $"{Seconds(row.Seconds.Low)} to {Seconds(row.Seconds.High)}" : ""),
-                Numbers("worst", row => isMuseum ? Seconds(row.Seconds.Worst) : ""),
-                Words("detected by", row => string.Join(", ", row.Laws)),
-                Numbers("steps", row => Median(row.Finds, find => find.Steps)),
-                Numbers("trace", row => Median(row.Finds, find => find.StoryLines)),
-                Numbers("choices", row => isMuseum ? "" : Median(row.Finds, find => find.Choices)),
-                Numbers("runs", row => isMuseum ? "" : Median(row.Finds, find => find.ShrinkExecutions)),
-                Words("scope", row => isMuseum ? ScopeWords.Of(row.Mutant.SweepScope) : row.Mutant.Scope),
-            }.Where(static column => !column.Skip(2).All(string.IsNullOrWhiteSpace)),
-        ];
-        var text = new StringBuilder();
-        for (var line = 0; line < rows.Count + 2; line++)
+        var columns = Array.FindAll(Columns, column => rows.Any(row => column.Cell(row).Length > 0));
+        var table = new Table().Border(TableBorder.Markdown)
+            .AddColumns([.. columns.Select(static one => new TableColumn(one.Head) { Alignment = one.Alignment })]);
+        foreach (var row in rows)
         {
-            text.Append("| ").AppendJoin(" | ", columns.Select(column => column[line])).AppendLine(" |");
+            table.AddRow(columns.Select(column => new Text(column.Cell(row))));
         }
+
+        // A row of Markdown must not be wrapped, whatever the width of the terminal.
+        using var text = new StringWriter();
+        var console = AnsiConsole.Create(new() { Out = new AnsiConsoleOutput(text), Ansi = AnsiSupport.No });
+        console.Profile.Width = short.MaxValue;
+        console.Profile.Capabilities.Ansi = false;
+        console.Write(table);
 
         Find[] shrunk = [.. rows.SelectMany(static row => row.Finds).Where(static find => find.Steps > 0)];
-        if (isMuseum)
-        {
-            text.AppendLine().AppendLine(Sum(rows));
-        }
-        else if (shrunk.Length > 0)
-        {
-            text.AppendLine().AppendLine(
-                CultureInfo.InvariantCulture,
-                $"Median of {shrunk.Length} shrunk failures: {Median(shrunk, find => find.Steps)} steps, "
-                + $"{Median(shrunk, find => find.StoryLines)} trace lines, "
-                + $"{Median(shrunk, find => find.ShrinkExecutions)} executions.");
-        }
-
-        return text.ToString();
-
-        string[] Words(string head, Func<MutantRow, string> cell) => Column(head, [.. rows.Select(cell)], false);
-
-        string[] Numbers(string head, Func<MutantRow, string> cell) => Column(head, [.. rows.Select(cell)], true);
+        return $"{text.ToString().Trim()}\n" + (shrunk.Length == 0 ? "" : string.Create(
+            CultureInfo.InvariantCulture,
+            $"\nMedian of {shrunk.Length} shrunk failures: {Median(shrunk, find => find.Steps)} steps, "
+            + $"{Median(shrunk, find => find.StoryLines)} trace lines, "
+            + $"{Median(shrunk, find => find.ShrinkExecutions)} executions.\n"));
     }
 
     /// <summary>Summarizes how many bugs were found, how many within the goals, and which were missed.</summary>
@@ -93,11 +84,6 @@ internal static class MutantTable
             ? Count(MedianInterval.Of(sizes).Median)
             : "";
 
-    /// <summary>The head, the rule and the cells of a column, all of one width.</summary>
-    private static string[] Column(string head, string[] cells, bool isRight)
-    {
-        var width = cells.Append(head).Max(static cell => cell.Length);
-        string[] texts = [head, new string('-', width - 1) + (isRight ? ':' : '-'), .. cells];
-        return [.. texts.Select(text => isRight ? text.PadLeft(width) : text.PadRight(width))];
-    }
+    private static string OfCpu(MutantRow row, string cell) =>
+        row.Finds.Any(static find => find.CpuSeconds > 0) ? cell : "";
 }

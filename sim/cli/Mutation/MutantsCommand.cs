@@ -7,7 +7,7 @@ using Vigil.Sim.Strategies;
 namespace Vigil.Sim.Cli.Mutation;
 
 /// <summary>
-/// <c>sim mutants</c>: measures how long it takes to detect each mutant, and how small its story becomes.
+/// <c>sim bugs</c>: measures how long it takes to detect each mutant, and how small its story becomes.
 /// </summary>
 internal static class MutantsCommand
 {
@@ -79,7 +79,6 @@ internal static class MutantsCommand
         {
             SeedCount, Budget, By, Shrinks, ShrinkBudget, OfClusters, Only, Keep, Refresh,
         };
-        command.Aliases.Add("mutants");
         command.Needs(Shrinks, "only has an effect with --shrink.", ShrinkBudget, Keep);
         command.Excludes(Only, "has no effect with --mutant.", OfClusters);
         command.Excludes(Refresh, "has no effect with --refresh.", SeedCount, Budget, By, Shrinks, OfClusters, Only);

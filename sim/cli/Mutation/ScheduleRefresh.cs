@@ -8,7 +8,7 @@ using Vigil.Sim.Strategies;
 
 namespace Vigil.Sim.Cli.Mutation;
 
-/// <summary><c>mutants --refresh</c>: records stored schedules again after the code has changed.</summary>
+/// <summary><c>bugs --refresh</c>: records stored schedules again after the code has changed.</summary>
 internal static class ScheduleRefresh
 {
     private const int ReplayAttempts = 200;

@@ -1,11 +1,10 @@
 using System.CommandLine;
 using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Testing.Hosting;
-using static Vigil.Sim.Testing.FailureSections;
 
 namespace Vigil.Sim.Cli.Run;
 
-/// <summary>Applies <c>--step-seconds</c>, and reports an execution that the watchdog can't abort.</summary>
+/// <summary>Applies <c>--step-seconds</c> to the executions of a command.</summary>
 internal static class HangReport
 {
     public static readonly Option<int> StepSeconds = new("--step-seconds")
@@ -29,13 +28,8 @@ internal static class HangReport
         }
 
         var exitCode = ExitCodes.Held;
-        if (Watchdog.Run(new(TimeSpan.FromSeconds(seconds)), () => exitCode = run()) is not { } hung)
-        {
-            return exitCode;
-        }
-
-        var bySeed = hung.Seed is { } seed ? search?.CommandFor(ThisProgram.Anywhere, seed) : null;
-        Console.Write(Abandoned(hung) + BySeed(bySeed));
-        return ExitCodes.Hung;
+        Watchdog.ReproduceWith(seed => seed is { } known ? search?.CommandFor(ThisProgram.Anywhere, known) : null);
+        Watchdog.Within(new(TimeSpan.FromSeconds(seconds)), () => exitCode = run());
+        return exitCode;
     }
 }

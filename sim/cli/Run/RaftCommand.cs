@@ -7,7 +7,7 @@ using Vigil.Sim.Strategies;
 
 namespace Vigil.Sim.Cli.Run;
 
-/// <summary><c>sim raft</c>: an alias of <c>run --suite Raft</c>, and of <c>mutants</c> for that suite.</summary>
+/// <summary><c>sim raft</c>: an alias of <c>run --suite Raft</c>, and of <c>bugs</c> for that suite.</summary>
 internal static class RaftCommand
 {
     private static readonly Option<int> Members = new("--members")

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Vigil.Sim.Cli.Sweeps;
 using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Search.Sweeps;
 using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Harness.Suites.Raft;
@@ -15,7 +16,7 @@ namespace Vigil.Sim.Cli.Run;
 /// <param name="isVerbose">Whether the summary has tables of the coverage.</param>
 internal sealed class SearchRun(ParseResult parsed, IReadOnlyList<SuiteSearch> searches, bool isVerbose)
 {
-    private readonly SweepResult _sweep = new();
+    private readonly SweepTotals _sweep = new();
     private readonly RaftTotals _raft = new();
     private readonly List<(SuiteSearch Search, SearchResult Result)> _done = [];
 
@@ -80,19 +81,16 @@ internal sealed class SearchRun(ParseResult parsed, IReadOnlyList<SuiteSearch> s
         });
         _done.Add((search, result));
         _sweep.Elapsed += result.Elapsed;
-        if (result.Failure is not { } failure)
-        {
-            return ExitCodes.Held;
-        }
-
-        PrintCoyote();
-        return Report(search, failure, result.Seed, Executions);
+        return result.Failure is { } failure ? Report(search, failure, result.Seed, Executions) : ExitCodes.Held;
     }
 
     private void Add(SuiteRun run)
     {
-        _sweep.Add(run);
         _raft.Add(run);
+        if (run.Setup.Suite is WorkloadSuite)
+        {
+            _sweep.Add(run);
+        }
     }
 
     private void PrintSummary(TimeSpan cpu)

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Vigil.Sim.Cli.Sweeps;
 using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Search.Sweeps;
 
 namespace Vigil.Sim.Cli.Run;
 
@@ -9,7 +9,7 @@ namespace Vigil.Sim.Cli.Run;
 internal static class WorkSummary
 {
     /// <summary>Formats the lines.</summary>
-    public static string Write(SweepResult result)
+    public static string Write(SweepTotals result)
     {
         var (work, counts, reached) = (result.Work, result.Counts, result.Coverage);
 

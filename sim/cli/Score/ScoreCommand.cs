@@ -42,9 +42,6 @@ internal static class ScoreCommand
         HelpName = "count",
     };
 
-    /// <summary>For released command lines. With a limit in seconds, the score depends on the machine.</summary>
-    private static readonly Option<int?> Cpu = new("--cpu-seconds") { Hidden = true };
-
     private static readonly Option<bool> NoUnitTests = new("--no-unit-tests")
     {
         Description = "Do not run the unit tests on the mutants that the simulation misses.",
@@ -115,7 +112,7 @@ internal static class ScoreCommand
             "Runs mutation testing on Vigil's source code. Reports which of the automatic changes (mutants) the "
             + "simulation detects. Run this command in the repository.")
         {
-            Project, ShardOption, Out, Executions, Cpu, Workers, Shrink, Hang, Sample, SearchOptions.Seed, Only,
+            Project, ShardOption, Out, Executions, Workers, Shrink, Hang, Sample, SearchOptions.Seed, Only,
             Merge, KeepBuild, Held, NoUnitTests, OnlyConcurrency,
         };
         command.SetAction((parsed, _) => RunAsync(parsed));
@@ -136,13 +133,13 @@ internal static class ScoreCommand
         }
 
         var limits = new ScoreLimits(
-            parsed.GetValue(Executions), parsed.GetValue(Cpu), parsed.GetValue(Workers),
+            parsed.GetValue(Executions), parsed.GetValue(Workers),
             parsed.GetValue(Shrink), TimeSpan.FromSeconds(parsed.GetValue(Hang)));
-        if (limits is not { Executions: >= 1, CpuSeconds: null or >= 1, Workers: >= 1 and <= ThreadWorkers.MaxCount }
+        if (limits is not { Executions: >= 1, Workers: >= 1 and <= ThreadWorkers.MaxCount }
             || limits.ShrinkSeconds < 0 || limits.Timeout < TimeSpan.FromSeconds(1) || parsed.GetValue(Sample) < 0)
         {
             return SearchOptions.ReportError(
-                "--executions, --cpu-seconds, --workers and --hang-seconds must be at least 1. "
+                "--executions, --workers and --hang-seconds must be at least 1. "
                 + "--sample and --shrink-seconds must be at least 0.");
         }
 

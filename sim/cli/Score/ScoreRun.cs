@@ -5,13 +5,12 @@ namespace Vigil.Sim.Cli.Score;
 
 /// <summary>The limits of a scoring run.</summary>
 /// <param name="Executions">The maximum number of executions per mutant.</param>
-/// <param name="CpuSeconds">The maximum CPU time per mutant, in seconds; null for no limit.</param>
 /// <param name="Workers">The number of worker processes.</param>
 /// <param name="ShrinkSeconds">
 /// The CPU time for shrinking the story of a detected mutant, in seconds; 0 for no story.
 /// </param>
 /// <param name="Timeout">The CPU time after which an execution counts as hung.</param>
-internal sealed record ScoreLimits(int Executions, int? CpuSeconds, int Workers, int ShrinkSeconds, TimeSpan Timeout);
+internal sealed record ScoreLimits(int Executions, int Workers, int ShrinkSeconds, TimeSpan Timeout);
 
 /// <summary>Distributes mutants to worker processes.</summary>
 internal sealed class ScoreRun(ScoreFolder folder, string path, ScoreLimits limits)
@@ -117,8 +116,5 @@ internal sealed class ScoreRun(ScoreFolder folder, string path, ScoreLimits limi
 
     private ScoreWorker Start(TimeSpan timeout, params IEnumerable<string> more) => new(
         folder, path, timeout,
-        [
-            "--executions", $"{limits.Executions}", "--shrink-seconds", $"{limits.ShrinkSeconds}",
-            .. limits.CpuSeconds is { } seconds ? ["--cpu-seconds", $"{seconds}"] : Array.Empty<string>(), .. more,
-        ]);
+        ["--executions", $"{limits.Executions}", "--shrink-seconds", $"{limits.ShrinkSeconds}", .. more]);
 }

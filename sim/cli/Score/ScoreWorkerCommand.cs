@@ -22,13 +22,12 @@ internal static class ScoreWorkerCommand
 
     private static readonly Option<string> Folder = new("--folder") { Required = true };
     private static readonly Option<int> Executions = new("--executions") { Required = true };
-    private static readonly Option<int?> Cpu = new("--cpu-seconds");
     private static readonly Option<int> Shrink = new("--shrink-seconds") { Required = true };
     private static readonly Option<int[]> Explore = new("--explore") { AllowMultipleArgumentsPerToken = true };
 
     public static Command Create()
     {
-        var command = new Command(Name, "A worker process of `score`.") { Folder, Executions, Cpu, Shrink, Explore };
+        var command = new Command(Name, "A worker process of `score`.") { Folder, Executions, Shrink, Explore };
         command.Hidden = true;
         command.SetAction(Run);
         return command;
@@ -55,7 +54,6 @@ internal static class ScoreWorkerCommand
 
         var budget = new TrialBudget(
             parsed.GetRequiredValue(Executions),
-            parsed.GetValue(Cpu) is { } seconds ? TimeSpan.FromSeconds(seconds) : TimeSpan.MaxValue,
             TimeSpan.FromSeconds(parsed.GetRequiredValue(Shrink)));
         var trial = new Trial(mutants, reach, budget, static () => Environment.CpuUsage.TotalTime);
         var pulse = Pulse();
@@ -65,7 +63,7 @@ internal static class ScoreWorkerCommand
             {
                 // The parent bounds this whole process, because a mutant can also overflow the stack.
                 var number = int.Parse(id, CultureInfo.InvariantCulture);
-                Watchdog.Run(new(StepTime: TimeSpan.Zero), () => trial.Run(number, key, pulse, Print));
+                Watchdog.Within(new(StepTime: TimeSpan.Zero), () => trial.Run(number, key, pulse, Print));
             }
             catch (OutOfMemoryException)
             {

@@ -42,8 +42,7 @@ internal static class SweepCommand
     private static readonly Option<Strategy> By = new("--strategy")
     {
         HelpName = "strategy",
-        Description = "The search strategy, as for the run command. The default is Random. CoyoteQLearning is not "
-            + "supported.",
+        Description = "The search strategy, as for the run command. The default is Random.",
     };
 
     public static Command Create()
@@ -76,13 +75,6 @@ internal static class SweepCommand
             return ExitCodes.Unusable;
         }
 
-        if (parsed.GetValue(By) == Strategy.CoyoteQLearning)
-        {
-            return SearchOptions.ReportError(
-                "--strategy: CoyoteQLearning learns from every execution, so a sweep with it can't be divided into "
-                + "shards. Use it with `run`, or choose another strategy.");
-        }
-
         var (executions, seconds, checkpoint) =
             (parsed.GetValue(Executions), parsed.GetValue(SearchOptions.Seconds), parsed.GetValue(Checkpoint));
         if (executions < 1 || seconds < 0 || !(checkpoint is >= 0 and <= 86_400))
@@ -91,7 +83,7 @@ internal static class SweepCommand
                 "--executions must be at least 1. --seconds must be at least 0. --checkpoint must be from 0 to 86400.");
         }
 
-        var plan = new SweepPlan(seed, executions, parsed.GetValue(By), mutant, Schedule.ModuleVersions())
+        var plan = new SweepPlan(seed, executions, parsed.GetValue(By), mutant, BuildFingerprint.OfThisBuild())
         {
             Members = members,
         };

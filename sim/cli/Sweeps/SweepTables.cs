@@ -79,12 +79,12 @@ internal static class SweepTables
             CultureInfo.InvariantCulture, $"{answer.BrokenCount:n0} violated a property, of {swept}."));
         foreach (var (name, times) in answer.Broken)
         {
-            var law = Law.All.First(law => law.Name == name);
+            var guarantee = Law.All.FirstOrDefault(law => law.Name == name)?.Guarantee;
             var kept = answer.Failures.Where(failure => failure.Law == name).ToArray();
             var which = kept.Length < times ? $"; the first {kept.Length} are saved" : "";
             Console.WriteLine();
             Console.WriteLine(string.Create(
-                CultureInfo.InvariantCulture, $"BROKEN  {name}: {law.Guarantee} {times:n0} times{which}"));
+                CultureInfo.InvariantCulture, $"BROKEN  {name}: {guarantee} {times:n0} times{which}"));
             foreach (var failure in kept)
             {
                 Console.WriteLine($"        seed 0x{failure.Seed:x}: {failure.Message}");

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 
 namespace Vigil.Sim.Engine.Choices;
@@ -8,8 +7,7 @@ namespace Vigil.Sim.Engine.Choices;
 /// <param name="Site">The label of the code that asked for the decision, in the form <c>area.what</c>.</param>
 /// <param name="Bound">The number of possible values.</param>
 /// <param name="Value">The chosen value, in [0, <paramref name="Bound"/>).</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct Choice(ChoiceKind Kind, string Site, int Bound, int Value)
+internal readonly record struct Choice(ChoiceKind Kind, string Site, int Bound, int Value)
 {
     /// <summary>
     /// Returns the choice in the format that <see cref="ParseAll"/> reads, such as <c>Step:step:3:1</c>.

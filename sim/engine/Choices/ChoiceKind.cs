@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Vigil.Sim.Engine.Choices;
 
 /// <summary>Specifies what a choice decides.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum ChoiceKind
+internal enum ChoiceKind
 {
     /// <summary>Which of the enabled steps runs next.</summary>
     Step = 0,

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Vigil.Sim.Engine.Choices;
 
 /// <summary>Represents the order of the steps of an execution, by the names of their logical threads.</summary>
@@ -8,8 +6,7 @@ namespace Vigil.Sim.Engine.Choices;
 /// <param name="Steps">
 /// The steps in order. Each step is the index of its logical thread in <paramref name="Labels"/>.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record EventOrder(IReadOnlyList<string> Labels, IReadOnlyList<int> Steps)
+internal sealed record EventOrder(IReadOnlyList<string> Labels, IReadOnlyList<int> Steps)
 {
     /// <summary>The order of an execution whose events were not recorded.</summary>
     public static readonly EventOrder Unknown = new([], []);

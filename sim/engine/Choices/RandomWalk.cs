@@ -1,13 +1,8 @@
 namespace Vigil.Sim.Engine.Choices;
 
 /// <summary>Chooses uniformly at random. This is the baseline that each strategy is measured against.</summary>
-/// <remarks>
-/// The generator is SplitMix64 (Steele, Lea, Flood 2014), implemented here so that no release of .NET can change it.
-/// </remarks>
 internal sealed class RandomWalk(ulong seed) : IChooser
 {
-    private const ulong Increment = 0x9E3779B97F4A7C15UL;
-
     private ulong _state = seed;
 
     /// <inheritdoc/>
@@ -16,7 +11,7 @@ internal sealed class RandomWalk(ulong seed) : IChooser
     /// <summary>The answer at an index of a seed's stream, without drawing those before it.</summary>
     public static int At(ulong seed, int index, int bound)
     {
-        var state = unchecked(seed + ((ulong)index * Increment));
+        var state = unchecked(seed + ((ulong)index * SplitMix.Increment));
         return Draw(ref state, bound);
     }
 
@@ -24,12 +19,8 @@ internal sealed class RandomWalk(ulong seed) : IChooser
     {
         unchecked
         {
-            state += Increment;
-            var mixed = state;
-            mixed = (mixed ^ (mixed >> 30)) * 0xBF58476D1CE4E5B9UL;
-            mixed = (mixed ^ (mixed >> 27)) * 0x94D049BB133111EBUL;
-            mixed ^= mixed >> 31;
-            return (int)(((mixed >> 32) * (ulong)bound) >> 32);
+            state += SplitMix.Increment;
+            return (int)(((SplitMix.Mix(state) >> 32) * (ulong)bound) >> 32);
         }
     }
 }

@@ -11,7 +11,7 @@ internal interface IExecution
     /// <summary>A hash of everything that was chosen and observed.</summary>
     ulong Hash { get; }
 
-    /// <summary>Whether the execution was aborted, because it exceeded its limits of real time or memory.</summary>
+    /// <summary>Whether the execution was abandoned, because it exceeded its limits of real time or memory.</summary>
     bool IsRunaway => false;
 
     /// <summary>The effort to read its story; the first number counts most.</summary>

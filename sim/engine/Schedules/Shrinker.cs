@@ -10,7 +10,7 @@ namespace Vigil.Sim.Engine.Schedules;
 /// <param name="found">The failing execution.</param>
 /// <param name="run">Runs the input of an execution with a chooser.</param>
 /// <param name="failsAlike">Whether an execution fails in the same way as the original.</param>
-/// <param name="limits">When to stop. Shrinking also stops at an execution that had to be aborted.</param>
+/// <param name="limits">When to stop. Shrinking also stops at an execution that was abandoned.</param>
 internal sealed class Shrinker<T>(T found, Func<T, IChooser, T> run, Predicate<T> failsAlike, ShrinkLimits limits)
     where T : class, IExecution
 {

@@ -23,6 +23,7 @@ internal sealed class Scheduler(ChoiceStream choices)
     private int _thread;
     private int _stepsBefore;
     private Step _step;
+    private volatile bool _isAbandoned;
 
     /// <summary>
     /// Set on another thread: describes code that came back from the thread pool, where the scheduler had lost it.
@@ -79,7 +80,7 @@ internal sealed class Scheduler(ChoiceStream choices)
     /// <summary>The number of steps taken so far.</summary>
     public int Steps { get; private set; }
 
-    /// <summary>What the thread of the steps had allocated when the last step ended, for other threads.</summary>
+    /// <summary>What the steps of the current run have allocated, up to the last step that has ended.</summary>
     internal long AllocatedBytes { get; private set; }
 
     /// <summary>The number of steps that were enabled so far; the next one has it as its sequence number.</summary>
@@ -113,17 +114,18 @@ internal sealed class Scheduler(ChoiceStream choices)
         }
 
         var outside = SynchronizationContext.Current;
+        var allocatedBefore = GC.GetAllocatedBytesForCurrentThread();
         _thread = Environment.CurrentManagedThreadId;
         try
         {
-            while (CanStep(end, maxSteps))
+            while (!_isAbandoned && CanStep(end, maxSteps))
             {
                 Begin();
                 SynchronizationContext.SetSynchronizationContext(_step.Lane);
                 _step.Run();
                 End();
                 CheckThread();
-                AllocatedBytes = GC.GetAllocatedBytesForCurrentThread();
+                AllocatedBytes = GC.GetAllocatedBytesForCurrentThread() - allocatedBefore;
             }
 
             CheckThread();
@@ -135,6 +137,9 @@ internal sealed class Scheduler(ChoiceStream choices)
 
         return end.IsCompleted;
     }
+
+    /// <summary>Ends <see cref="Run"/> after the current step. Can be called from any thread.</summary>
+    internal void Abandon() => _isAbandoned = true;
 
     /// <summary>The steps among which the next one is chosen, the longest enabled first.</summary>
     internal ReadOnlySpan<Step> Candidates =>

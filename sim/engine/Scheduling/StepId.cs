@@ -1,3 +1,5 @@
+using Vigil.Sim.Engine.Choices;
+
 namespace Vigil.Sim.Engine.Scheduling;
 
 /// <summary>
@@ -10,14 +12,6 @@ internal readonly record struct StepId(ulong Value)
     public StepId Then(int n) => new(Mix(Value, unchecked((ulong)n + 1)));
 
     /// <summary>Hashes two numbers into one. Their order matters.</summary>
-    public static ulong Mix(ulong first, ulong second)
-    {
-        unchecked
-        {
-            var mixed = (first * 0x9E3779B97F4A7C15UL) + second;
-            mixed = (mixed ^ (mixed >> 30)) * 0xBF58476D1CE4E5B9UL;
-            mixed = (mixed ^ (mixed >> 27)) * 0x94D049BB133111EBUL;
-            return mixed ^ (mixed >> 31);
-        }
-    }
+    public static ulong Mix(ulong first, ulong second) =>
+        SplitMix.Mix(unchecked((first * SplitMix.Increment) + second));
 }

@@ -28,7 +28,7 @@ internal sealed partial record Broken(string Key, string Message)
     /// <summary>The key for an execution that took too many steps.</summary>
     public const string StepLimit = "step limit";
 
-    /// <summary>The key for an execution that the watchdog has aborted.</summary>
+    /// <summary>The key for an execution that the watchdog has abandoned.</summary>
     public const string Runaway = nameof(Hosting.RunawayException);
 
     /// <summary>The prefix of the keys for unobserved task exceptions.</summary>

@@ -16,7 +16,7 @@ namespace Vigil.Sim.Testing;
 /// <para>
 /// The methods of this class are synchronous and run each execution on one thread. You can make several calls
 /// concurrently. If a step takes more real time than <see cref="SimulationOptions.StepTimeMax"/>, the search ends with
-/// a failure. The same applies if an execution holds a quarter of the available memory, or 4 GiB.
+/// a failure and abandons the thread of that step.
 /// </para>
 /// </remarks>
 public static class Simulation

@@ -51,10 +51,11 @@ public sealed record SimulationOptions
 
     /// <summary>Gets the real-time limit for one step, or zero for no limit. The default is 30 seconds.</summary>
     /// <remarks>
-    /// If a step exceeds the limit, the search ends with a failure that names the step. The step is aborted; if that is
-    /// impossible, its thread is abandoned. An execution also fails if it holds a quarter of the available memory, or
-    /// 4 GiB. Neither limit applies while a debugger is attached, or if the value is zero. With zero, the search runs
-    /// on the calling thread. Otherwise, it runs on a dedicated thread.
+    /// If a step exceeds the limit, the search ends with a failure that names the step. The step cannot be stopped, so
+    /// its thread is abandoned. An execution also fails if it holds a quarter of the available memory, or 4 GiB. If a
+    /// single step allocates that much, the process prints the failure and ends. Neither limit applies while a debugger
+    /// is attached, or if the value is zero. With zero, executions run on the calling thread. Otherwise, they run on a
+    /// dedicated thread.
     /// </remarks>
     public TimeSpan StepTimeMax { get; init; } = Hosting.ExecutionLimits.Default.StepTime;
 

@@ -13,10 +13,10 @@ public sealed record SimulationSchedule
     internal const int StepsAtOneTimeDefault = 25_000;
 
     /// <summary>Gets the choices in order.</summary>
-    public required IReadOnlyList<Choice> Choices { get; init; }
+    internal IReadOnlyList<Choice> Choices { get; init; } = [];
 
     /// <summary>Gets the order of the steps by name, which guides a replay after the service has changed.</summary>
-    public required EventOrder Order { get; init; }
+    internal EventOrder Order { get; init; } = EventOrder.Unknown;
 
     /// <summary>Gets the hash of the execution.</summary>
     public required ulong Hash { get; init; }

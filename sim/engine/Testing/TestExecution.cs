@@ -69,16 +69,20 @@ internal sealed class TestExecution
         var replay = new DivergenceChooser(chooser);
         var choices = new ChoiceStream(replay);
         var execution = new TestExecution(choices, bounds, trace, Name, replay);
-        RunawayException? runaway = null;
         try
         {
             execution.Run(test, seed);
         }
-        catch (RunawayException aborted)
+        catch (RunawayException runaway)
         {
-            // Other failures may be mere consequences of the abort.
-            runaway = aborted;
-            execution._broken = new Broken(Broken.Runaway, aborted.Message);
+            // The step is still running, so nothing of its world may be read.
+            var abandoned = new Broken(Broken.Runaway, runaway.Message);
+            return new TestReport(abandoned, runaway.Choices, Hash: 0, Steps: 0, TimeSpan.Zero, Divergence: null, [])
+            {
+                Findings = new Findings(tracksExceptions: false),
+                Marks = new(),
+                Faults = new(),
+            };
         }
 
         choices.Note((ulong)execution._scheduler.Now.Ticks);
@@ -100,7 +104,7 @@ internal sealed class TestExecution
 
         return new TestReport(
             broken,
-            runaway?.Choices ?? (broken is null ? choices.Made : choices.Made.CopySoFar()),
+            broken is null ? choices.Made : choices.Made.CopySoFar(),
             choices.Hash,
             execution._scheduler.Steps,
             execution._scheduler.Now,
@@ -162,7 +166,7 @@ internal sealed class TestExecution
             _broken = new Broken(Broken.Uncontrolled, refused.Message);
         }
         catch (Exception failure)
-            when (failure is not (ThreadAbortException or ReplayDivergedException or RedundantException))
+            when (failure is not (ReplayDivergedException or RedundantException))
         {
             // Nothing awaits a timer's callback, so its exceptions surface here; they would crash a real process.
             // The exceptions by which a search abandons an execution must pass.

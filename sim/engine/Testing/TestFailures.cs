@@ -177,8 +177,8 @@ internal static class TestFailures
     {
         if (report is { IsRunaway: true, Broken: { } runaway })
         {
-            var aborted = origin with { Choices = report.Choices, Message = runaway.Message, Check = runaway.Key };
-            return Unfinished(aborted, execution);
+            var abandoned = origin with { Choices = report.Choices, Message = runaway.Message, Check = runaway.Key };
+            return Unfinished(abandoned, execution);
         }
 
         var recorder = new EventRecorder(new ReplayChooser(report.Choices, isStrict: true));

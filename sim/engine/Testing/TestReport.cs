@@ -26,7 +26,7 @@ internal sealed record TestReport(
     /// <summary>Problems found outside the steps. More may be added after the execution has ended.</summary>
     public required Findings Findings { get; init; }
 
-    /// <summary>Whether the watchdog has aborted the execution.</summary>
+    /// <summary>Whether the watchdog has abandoned the execution.</summary>
     public bool IsRunaway => Broken?.Key == Broken.Runaway;
 
     /// <summary>The choices other than 0, then the steps.</summary>

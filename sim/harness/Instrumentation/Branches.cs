@@ -18,6 +18,13 @@ public static class Branches
 
     private static readonly Lazy<IReadOnlyList<Branch>> Table = new(ReadTable);
 
+#pragma warning disable RS0030 // The recording must follow its execution to the thread that runs it.
+    private static readonly AsyncLocal<Recording?> Flowing = new(static change => _recording = change.CurrentValue);
+#pragma warning restore RS0030
+
+    [ThreadStatic]
+    private static Recording? _reused;
+
     [ThreadStatic]
     private static Recording? _recording;
 
@@ -45,15 +52,24 @@ public static class Branches
         }
     }
 
-    /// <summary>Runs code on this thread, and returns the branches that it reached.</summary>
+    /// <summary>Runs code, and returns the branches that it reached.</summary>
     /// <param name="code">The code.</param>
     /// <param name="steps">A branch gets the last point among so many steps that reached it, or else its first.</param>
     internal static ReachedBranch[] Record(Action code, int steps = 0)
     {
-        var recording = _recording ??= new Recording(All.Count);
+        var recording = _reused ??= new Recording(All.Count);
         Array.Clear(recording.Pending);
         (recording.Scheduler, recording.Point, recording.StepsLeft) = (null, null, steps);
-        code();
+        SetRecording(recording);
+        try
+        {
+            code();
+        }
+        finally
+        {
+            SetRecording(null);
+        }
+
         var reached = new ReachedBranch[recording.Pending.Length - recording.Pending.Count(0UL)];
         for (int id = 0, next = 0; next < reached.Length; id++)
         {
@@ -65,6 +81,10 @@ public static class Branches
 
         return reached;
     }
+
+#pragma warning disable RS0030 // See Flowing.
+    private static void SetRecording(Recording? recording) => Flowing.Value = recording;
+#pragma warning restore RS0030
 
     /// <summary>Names the scheduler whose steps this thread is recording.</summary>
     internal static void Follow(Scheduler scheduler) => _recording?.Scheduler = scheduler;

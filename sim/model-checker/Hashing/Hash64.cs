@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Vigil.Sim.Engine.Choices;
 
 namespace Vigil.Sim.Harness.ModelChecking.Hashing;
 
@@ -6,16 +7,8 @@ namespace Vigil.Sim.Harness.ModelChecking.Hashing;
 internal static class Hash64
 {
     /// <summary>Appends a number to a hash, with the mixing function of SplitMix64.</summary>
-    public static ulong Append(ulong hash, long value)
-    {
-        unchecked
-        {
-            var mixed = (hash ^ (ulong)value) + 0x9E3779B97F4A7C15;
-            mixed = (mixed ^ (mixed >> 30)) * 0xBF58476D1CE4E5B9;
-            mixed = (mixed ^ (mixed >> 27)) * 0x94D049BB133111EB;
-            return mixed ^ (mixed >> 31);
-        }
-    }
+    public static ulong Append(ulong hash, long value) =>
+        SplitMix.Mix(unchecked((hash ^ (ulong)value) + SplitMix.Increment));
 
     /// <summary>Appends the length and the memory of a span to a hash. The items must have no padding.</summary>
     public static ulong Append<T>(ulong hash, ReadOnlySpan<T> items)

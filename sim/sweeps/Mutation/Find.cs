@@ -1,5 +1,3 @@
-using System.Text.Json.Serialization;
-
 namespace Vigil.Sim.Harness.Mutation;
 
 /// <summary>The result of one search.</summary>
@@ -8,7 +6,7 @@ namespace Vigil.Sim.Harness.Mutation;
 /// <param name="Seed">The first seed of the search.</param>
 /// <param name="Budget">The maximum number of executions.</param>
 /// <param name="Executions">The number of executions needed; the budget when nothing was found.</param>
-/// <param name="CpuSeconds">The CPU time used, in seconds.</param>
+/// <param name="CpuSeconds">The CPU time used, in seconds; 0 if it was not measured.</param>
 /// <param name="Law">The law that detected the bug; empty when none did.</param>
 internal sealed record Find(
     string Key, string Strategy, ulong Seed, int Budget, int Executions, double CpuSeconds, string Law)
@@ -23,7 +21,6 @@ internal sealed record Find(
     public int Choices { get; init; }
 
     /// <summary>The number of executions that shrinking took.</summary>
-    [JsonIgnore]
     public int ShrinkExecutions { get; init; }
 
     /// <summary>Whether a law detected the bug.</summary>

@@ -136,13 +136,10 @@ internal sealed record Schedule
     /// <summary>Creates the schedule of another execution with the same origin.</summary>
     public Schedule As(SuiteRun run) => Of(run, Seed, Strategy) with { Test = Test };
 
-    /// <summary>The module version IDs of the suites and of all assemblies that they run.</summary>
-    public static SortedDictionary<string, string> ModuleVersions() => BuildFingerprint.Of(typeof(Schedule).Assembly);
-
     private static string Fingerprint()
     {
         var hash = 0UL;
-        foreach (var c in string.Concat(ModuleVersions().Values))
+        foreach (var c in string.Concat(BuildFingerprint.OfThisBuild().Values))
         {
             hash = StepId.Mix(hash, c);
         }

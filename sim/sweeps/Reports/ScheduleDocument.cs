@@ -56,6 +56,9 @@ internal static class ScheduleDocument
         var recorded = ScheduleFile.Read<StoredSetup>(text);
         var setup = recorded.Setup;
         var suite = ReadSuite(setup);
+
+        // If this build has no law with the recorded name, a replay must not call the failure gone.
+        var isKnown = recorded.Message.Length == 0 || setup.Test.Length > 0 || suite.Laws.Contains(recorded.Message);
         var schedule = new Schedule
         {
             Suite = suite,
@@ -69,7 +72,7 @@ internal static class ScheduleDocument
             Choices = recorded.Choices,
             IsCompact = recorded.IsCompact,
             Hash = recorded.Hash,
-            Law = SuiteProperties.CurrentName(recorded.Message, suite),
+            Law = isKnown ? recorded.Message : Schedule.AnyLaw,
             Seed = recorded.Seed,
             Strategy = recorded.Strategy,
             Order = recorded.Order,

@@ -8,9 +8,8 @@ namespace Vigil.Sim.Harness.Scoring;
 
 /// <summary>The limits for testing a mutant.</summary>
 /// <param name="Executions">The maximum number of executions; at least 1.</param>
-/// <param name="Cpu">The maximum CPU time; <see cref="TimeSpan.MaxValue"/> for a reproducible result.</param>
 /// <param name="Shrinking">The CPU time for shrinking the story; zero for no story.</param>
-internal readonly record struct TrialBudget(int Executions, TimeSpan Cpu, TimeSpan Shrinking);
+internal readonly record struct TrialBudget(int Executions, TimeSpan Shrinking);
 
 /// <summary>Runs executions with a mutant until a law is broken or the budget is spent.</summary>
 /// <remarks>
@@ -71,7 +70,7 @@ internal sealed class Trial(MutantSwitch mutants, ReachMap reach, TrialBudget bu
         mutants.Active = id;
         try
         {
-            foreach (var (suite, strategy, chooser, seed, search) in Attempts(id, suites, begin))
+            foreach (var (suite, strategy, chooser, seed, search) in Attempts(id, suites))
             {
                 onRun();
                 executions++;
@@ -99,14 +98,14 @@ internal sealed class Trial(MutantSwitch mutants, ReachMap reach, TrialBudget bu
     }
 
     private IEnumerable<(Suite Suite, string Strategy, IChooser Chooser, ulong Seed, ISearch? Search)> Attempts(
-        int id, List<Suite> suites, TimeSpan begin)
+        int id, List<Suite> suites)
     {
         var next = suites.ToDictionary(suite => suite, _ => 0);
         var searches = suites.ToDictionary(suite => suite, _ => Searches.Create(Strategy.Portfolio));
         var corpus = new Queue<Input>(GuidedSweep.StoredCorpus().Where(input => suites.Contains(input.Suite)));
         for (var spent = 0L; ;)
         {
-            var share = Math.Max((double)spent / budget.Executions, (cpu() - begin) / budget.Cpu);
+            var share = (double)spent / budget.Executions;
             if (share >= 1)
             {
                 yield break;

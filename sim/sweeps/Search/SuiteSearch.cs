@@ -5,6 +5,7 @@ using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Testing.Hosting;
 
 namespace Vigil.Sim.Harness.Search;
 
@@ -30,6 +31,10 @@ internal sealed record SuiteSearch(Setup Setup, SearchLoop Loop)
 
     /// <summary>The index of the first execution, if this search is a part of a longer search.</summary>
     public long Offset { get; init; }
+
+    /// <summary>Creates a search on the calling thread, without a time limit.</summary>
+    public static SuiteSearch Of(Setup setup, int executions, Strategy strategy = Strategy.Random, ulong seed = 1) =>
+        new(setup, new SearchLoop(strategy, seed, executions, Watchdog.RealClock));
 
     /// <summary>Runs executions until the first failure, or until a limit is reached.</summary>
     /// <param name="onRun">Receives each execution, in order; null for no callback.</param>

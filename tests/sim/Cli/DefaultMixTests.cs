@@ -1,6 +1,7 @@
 using Vigil.Sim.Cli.Run;
 using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Search.Sweeps;
 using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies;
 using Vigil.Tests.Support;
@@ -48,7 +49,7 @@ public sealed class DefaultMixTests
     [Trait("Category", "Long")]
     public void A_fiftieth_of_the_default_has_Coyote_a_cluster_and_many_reconnects()
     {
-        var totals = new SweepResult();
+        var totals = new SweepTotals();
         var results = Split(100, seed: 1).Select(part => part.Run(totals.Add)).ToList();
         Assert.All(results, static result => Assert.Null(result.Failure));
         Assert.Contains(results, static result => result.Coyote is { Operations: > 0 });

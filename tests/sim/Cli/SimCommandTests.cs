@@ -29,7 +29,7 @@ public sealed class SimCommandTests
     [InlineData("run --keep x", "--keep only has an effect with --guided")]
     [InlineData("run --guided --members 3", "--members has no effect with --guided")]
     [InlineData("mutants --keep x", "--keep only has an effect with --shrink")]
-    [InlineData("museum --list --seeds 3", "--seeds has no effect with --list")]
+    [InlineData("etcd-bugs --list --seeds 3", "--seeds has no effect with --list")]
     [InlineData("exhaust --sample 300", "--sample only has an effect with --estimate")]
     [InlineData("exhaust --mutants --mutant X", "--mutant has no effect with --mutants")]
     [InlineData("raft --mutants --workers 1", "--workers has no effect with --mutants")]

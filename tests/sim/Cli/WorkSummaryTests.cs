@@ -1,6 +1,7 @@
 using Vigil.Sim.Cli.Run;
 using Vigil.Sim.Harness.Search;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness.Search.Sweeps;
+using Vigil.Sim.Harness.Suites;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Cli;
@@ -18,12 +19,16 @@ public sealed class WorkSummaryTests
           compaction errors       N seen by watches, N by reads
         $
         """.Replace("N", "[1-9][0-9,]*", StringComparison.Ordinal),
-        WorkSummary.Write(Sweep.Run(new SweepOptions { Executions = 100 }, TimeProvider.System)));
+        WorkSummary.Write(Totals(new(SuiteCatalog.Server), 100)));
 
     [Fact]
-    public void Each_member_of_a_cluster_is_a_server()
+    public void Each_member_of_a_cluster_is_a_server() =>
+        Assert.Equal(6, Totals(new(SuiteCatalog.Clusters) { Members = [3] }, 2).Work.Servers);
+
+    private static SweepTotals Totals(Setup setup, int executions)
     {
-        var options = new SweepOptions { Executions = 2, Scope = WorkloadProfile.OfCluster([3]) };
-        Assert.Equal(6, Sweep.Run(options, TimeProvider.System).Work.Servers);
+        var totals = new SweepTotals();
+        SuiteSearch.Of(setup, executions).Run(totals.Add);
+        return totals;
     }
 }

@@ -1,5 +1,6 @@
 using Vigil.Sim.Coyote;
 using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing;
@@ -122,8 +123,8 @@ public sealed class CoyoteSchedulingTests
     [Trait("Category", "Slow")]
     public void Coyote_reports_an_operation_for_each_process_of_a_sweep(Strategy strategy)
     {
-        var options = new SweepOptions { Strategy = strategy, Executions = 2, Workload = FixedWorkloads.Reconnects };
-        var result = Sweep.Run(options, TimeProvider.System);
+        var setup = new Setup(SuiteCatalog.Server) { Workload = FixedWorkloads.Reconnects };
+        var result = SuiteSearch.Of(setup, executions: 2, strategy).Run();
         Assert.Null(result.Failure);
         Assert.NotNull(result.Coyote);
 
@@ -193,9 +194,8 @@ public sealed class CoyoteSchedulingTests
     [Trait("Category", "Slow")]
     public void A_search_that_learns_is_the_same_in_another_process()
     {
-        var options = new SweepOptions { Strategy = Strategy.CoyoteQLearning, Executions = 20 };
         var here = "";
-        new SuiteSearch(Sweep.SetupOf(options), Sweep.LoopOf(options, TimeProvider.System)).RunWhile(
+        SuiteSearch.Of(new(SuiteCatalog.Server), executions: 20, Strategy.CoyoteQLearning).RunWhile(
             (report, seed) => (here += $"0x{seed:x} 0x{report.Hash:x16}\n").Length > 0);
         Assert.Equal(here, SimProcessRun.Run("run", "--hash", "-n", "20", "--strategy", "CoyoteQLearning").Output);
     }

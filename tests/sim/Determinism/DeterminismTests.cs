@@ -3,6 +3,7 @@ using Vigil.Sim.Engine.Determinism;
 using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Tests.Support;
 using Xunit;
@@ -17,7 +18,7 @@ public sealed class DeterminismTests
     [Fact]
     public void Every_execution_is_identical_when_repeated()
     {
-        var result = Sweep.Run(new SweepOptions { Executions = 150, CheckEvery = 1, Seed = 400 }, TimeProvider.System);
+        var result = (SuiteSearch.Of(new(SuiteCatalog.Server), 150, seed: 400) with { CheckEvery = 1 }).Run();
         Assert.Null(result.Failure);
     }
 

@@ -1,6 +1,7 @@
 using Vigil.Sim.Cli.Compare.Programs;
 using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Harness.Search.Sweeps;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Strategies.Estimates;
 using Vigil.Tests.Sim.Strategies;
@@ -65,7 +66,8 @@ public sealed class PctShareTests
     [InlineData(Strategy.Portfolio, null, 0)]
     public void A_sweep_states_the_guarantee_for_executions_chosen_by_PCT(Strategy strategy, int? depth, int executions)
     {
-        var result = Sweep.Run(new SweepOptions { Executions = 40, Strategy = strategy }, TimeProvider.System);
+        var result = new SweepTotals();
+        SuiteSearch.Of(new(SuiteCatalog.Server), executions: 40, strategy).Run(result.Add);
         var share = result.Counts.Pct;
         var pct = result.ToStop(strategy).Pct;
         Assert.Equal(depth, pct?.Depth);

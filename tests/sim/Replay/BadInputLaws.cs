@@ -138,9 +138,9 @@ public sealed class BadInputLaws
     [InlineData("exhaust", "--scope", "nowhere")]
     [InlineData("exhaust", "--mutant", "NoSuchMutant")]
     [InlineData("exhaust", "--executions", "0")]
-    [InlineData("mutants", "--strategy", "Magic")]
-    [InlineData("mutants", "--mutant", "NoSuchMutant")]
-    [InlineData("mutants", "--seeds", "0")]
+    [InlineData("bugs", "--strategy", "Magic")]
+    [InlineData("bugs", "--mutant", "NoSuchMutant")]
+    [InlineData("bugs", "--seeds", "0")]
     [InlineData("compare", "--seeds", "0")]
     [InlineData("shrink", "--seconds", "soon")]
     public void An_invalid_argument_is_named(string command, string flag, string value)

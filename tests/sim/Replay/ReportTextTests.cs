@@ -112,11 +112,11 @@ public sealed class ReportTextTests
     {
         var (announced, report, saved) = ("", "", "");
         var failures = new SuiteFailures("sim", Save, text => announced += text);
-        Assert.Null(Watchdog.Run(new(TimeSpan.FromSeconds(2)), () =>
+        Watchdog.Within(new(TimeSpan.FromSeconds(2)), () =>
         {
             var search = new SuiteSearch(new Setup(suite), new SearchLoop(Strategy.Random, 7, 1, TimeProvider.System));
             report = search.Report(search.Run().Failure!, seed: 7, failures).Report;
-        }));
+        });
         return (announced, report, saved);
 
         string Save(string name, string schedule)

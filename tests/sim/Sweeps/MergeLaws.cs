@@ -14,6 +14,7 @@ public sealed partial class MergeLaws
     [InlineData("RepeatAfterSync", "Random", 4)]
     [InlineData("", "Random", 3)]
     [InlineData("RepeatAfterSync", "CoyoteRandom", 2)]
+    [InlineData("", "CoyoteQLearning", 2)]
     [InlineData("RepeatAfterSync", "Portfolio", 2)]
     [InlineData("", "Pct3", 2)]
     [Trait("Category", "Long")]

@@ -20,7 +20,7 @@ public sealed class SweepRefusals : IDisposable
     {
         // Written without starting processes, to save time; the build fingerprint is the same, since they run these
         // assemblies.
-        var plan = new SweepPlan(1, 6, Strategy.Random, "", Schedule.ModuleVersions());
+        var plan = new SweepPlan(1, 6, Strategy.Random, "", BuildFingerprint.OfThisBuild());
         Directory.CreateDirectory(_scratch.Folder);
         foreach (var shard in new[] { new Shard(1, 2), new Shard(2, 2) })
         {
@@ -164,7 +164,6 @@ public sealed class SweepRefusals : IDisposable
     [InlineData("--mutant", "NoSuchMutant")]
     [InlineData("--members", "10")]
     [InlineData("--executions", "0")]
-    [InlineData("--strategy", "CoyoteQLearning")]
     public void An_invalid_sweep_argument_is_named(string flag, string value) =>
         AssertRefused([flag], "sweep", "--out", _scratch.Folder, flag, value);
 

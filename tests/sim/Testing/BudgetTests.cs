@@ -1,4 +1,3 @@
-using Vigil.Sim.Harness.Search;
 using Vigil.Tests.Support;
 using Xunit;
 
@@ -8,8 +7,6 @@ namespace Vigil.Tests.Sim.Testing;
 [Collection(AloneTests.Name)]
 public sealed class BudgetTests : IDisposable
 {
-    private static readonly SweepOptions Sweep = new() { Executions = 15 };
-
     private readonly string? _originalScale = Environment.GetEnvironmentVariable(TestVariables.Scale);
     private readonly string? _originalExecutions = Environment.GetEnvironmentVariable(TestVariables.Executions);
 
@@ -23,7 +20,7 @@ public sealed class BudgetTests : IDisposable
     {
         SetVariables(scale, executions);
 
-        Assert.Equal(expectedExecutions, Budget.Scale(Sweep).Executions);
+        Assert.Equal(expectedExecutions, Budget.Scale(15).Executions);
         Assert.Equal(expectedSchedules, Budget.SchedulesFor(20));
     }
 
@@ -44,7 +41,7 @@ public sealed class BudgetTests : IDisposable
     {
         SetVariables(scale, executions: null);
 
-        var error = Assert.Throws<InvalidOperationException>(() => Budget.Scale(Sweep));
+        var error = Assert.Throws<InvalidOperationException>(() => Budget.Scale(15));
 
         Assert.StartsWith("VIGIL_SIM_SCALE must be a whole number", error.Message, StringComparison.Ordinal);
     }

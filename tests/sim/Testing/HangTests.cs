@@ -31,7 +31,6 @@ public sealed class HangTests
                     : $"shop, main, in HangTests.{(kind == "blocks" ? "Block" : "Poll")}Async. ",
                 failure.Message,
                 StringComparison.Ordinal);
-            Assert.DoesNotContain("keeps running", failure.Message, StringComparison.Ordinal);
             Assert.Equal(1UL, failure.Seed);
             Assert.Equal(1, found.Executions);
             Assert.Equal(kind == "loops in a handler", failure.Schedule.Choices.Count > 0);
@@ -73,57 +72,36 @@ public sealed class HangTests
         }
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
+    [Fact]
     [Trait("Category", "Slow")]
-    public void A_loop_that_allocates_fails_within_one_step_or_across_steps(bool yields)
+    public void An_execution_whose_steps_keep_too_much_memory_fails()
     {
         SimulationFailure? failure = null;
-        Watchdog.Run(ExecutionLimits.Default with { Bytes = 128 << 20 }, () => failure = Simulation.Search(
-            Short,
+        Watchdog.Within(ExecutionLimits.Default with { Bytes = 512 << 20 }, () => failure = Simulation.Search(
+            Short with { Executions = 1 },
             world => world.Start("shop", async process =>
             {
-                for (var kept = new List<byte[]>(); kept.Count < 20_000; kept.Add(new byte[100_000]))
+                for (var kept = new List<byte[]>(); kept.Count < 30_000; kept.Add(new byte[100_000]))
                 {
-                    await process.Delay(TimeSpan.FromMilliseconds(yields ? 1 : 0));
+                    await process.Delay(TimeSpan.FromMilliseconds(1));
                 }
             }).Completion).Failure);
-        Assert.Contains("It holds more than 128 MiB of memory.", failure?.Message, StringComparison.Ordinal);
+        Assert.Contains("It holds more than 512 MiB of memory.", failure?.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>An abort waits for the end of a catch block.</summary>
-    [Theory]
-    [InlineData(false, "^BROKEN +Step .* does not end: .* keeps running")]
-    [InlineData(true, "(?s)^BROKEN +It is large.*\nerror +Shrinking failed.* keeps running")]
-    [Trait("Category", "Slow")]
-    public void A_step_that_cannot_be_aborted_is_abandoned_and_replaces_no_failure(bool failsFirst, string report)
+    [Fact]
+    public void A_step_that_hangs_during_shrinking_does_not_replace_the_failure()
     {
         var released = new TaskCompletionSource();
-        var failure = Simulation.Search(Short, world =>
+        var failure = Simulation.Search(Short with { StepTimeMax = TimeSpan.FromSeconds(2) }, world =>
         {
-            if (failsFirst && world.Choose("number", 1_000) > 0)
-            {
-                world.Check(false, "It is large.");
-                return Task.CompletedTask;
-            }
-
-            try
-            {
-                throw new TimeoutException();
-            }
-            catch (TimeoutException)
-            {
-                while (!released.Task.IsCompleted)
-                {
-                    Thread.Yield();
-                }
-            }
-
+            var isLarge = world.Choose("number", 1_000) > 0;
+            (isLarge ? Task.CompletedTask : released.Task).Wait();
+            world.Check(!isLarge, "It is large.");
             return Task.CompletedTask;
         }).Failure;
         released.SetResult();
-        Assert.Matches(report, $"{failure}");
+        Assert.Contains("It is large.", failure?.Message, StringComparison.Ordinal);
     }
 
     [Fact]

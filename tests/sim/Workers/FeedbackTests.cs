@@ -1,6 +1,5 @@
 using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Search;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing.Hosting;
 using Xunit;
@@ -111,24 +110,15 @@ public sealed class FeedbackTests
     private static ulong[] Hashes(Strategy strategy, IWorkers workers) =>
         Hashes(Searches.Create(strategy), workers);
 
-    private static ulong[] Hashes(ISearch search, IWorkers workers)
-    {
-        var options = Options(default);
-        return
-        [
-            .. workers.InOrder(
-                search,
-                options.Executions,
-                SeedOf,
-                (_, chooser) => Sweep.SetupOf(options).Run(chooser),
-                static report => report.Choices).Select(static report => report.Hash),
-        ];
-
-        ulong SeedOf(int place) => options.Seed + (ulong)place;
-    }
-
-    private static SweepOptions Options(Strategy strategy) =>
-        new() { Executions = Executions, Seed = 5, Strategy = strategy, CheckEvery = 0, Scope = new WorkloadProfile() };
+    private static ulong[] Hashes(ISearch search, IWorkers workers) =>
+    [
+        .. workers.InOrder(
+            search,
+            Executions,
+            static place => 5 + (ulong)place,
+            static (_, chooser) => new Setup(SuiteCatalog.Server).Run(chooser),
+            static report => report.Choices).Select(static report => report.Hash),
+    ];
 
     /// <summary>PCT that uses the feedback of an execution as soon as it is reported.</summary>
     private sealed class Hasty : ISearch

@@ -6,15 +6,14 @@ using Xunit;
 
 namespace Vigil.Tests.Sim.Workers;
 
-/// <summary>Of the executions on several workers, exactly the one whose step hangs is aborted.</summary>
+/// <summary>Of the executions on several workers, exactly the one whose step hangs is abandoned.</summary>
 public sealed class HangTests
 {
     [Fact]
     public void A_hanging_step_is_reported_with_its_execution_and_task()
     {
         string[] results = [];
-        Assert.Null(Watchdog.Run(
-            new(TimeSpan.FromSeconds(2)), () => results = [.. ThreadWorkers.Of(2).InOrder(4, Run)]));
+        Watchdog.Within(new(TimeSpan.FromSeconds(2)), () => results = [.. ThreadWorkers.Of(2).InOrder(4, Run)]);
         Assert.Equal(["ended", "ended", "2: Step 1 does not end: server, loop", "ended"], results);
     }
 

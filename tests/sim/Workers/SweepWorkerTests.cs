@@ -1,6 +1,7 @@
 using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Search.Sweeps;
 using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing.Hosting;
@@ -27,8 +28,8 @@ public sealed class SweepWorkerTests
     [Trait("Category", "Slow")]
     public void A_sweep_has_the_same_result_with_several_workers(Strategy strategy, int count)
     {
-        var options = new SweepOptions { Executions = 60, Seed = 77, Strategy = strategy, CheckEvery = 7 };
-        Assert.Equal(Words(options, 1), Words(options, count));
+        var search = SuiteSearch.Of(new(SuiteCatalog.Server), 60, strategy, seed: 77) with { CheckEvery = 7 };
+        Assert.Equal(Words(search, 1), Words(search, count));
     }
 
     [Theory]
@@ -96,17 +97,19 @@ public sealed class SweepWorkerTests
         Assert.Contains("--workers must be from 1 to 512.", errors, StringComparison.Ordinal);
     }
 
-    internal static string Words(SweepOptions options, int count)
+    internal static string Words(SuiteSearch search, int count)
     {
         var progress = new List<int>();
-        var result = Sweep.Run(options, TimeProvider.System, progress.Add, ThreadWorkers.Of(count));
-        Assert.Equal(Enumerable.Range(1, result.Executions), progress);
+        var loop = search.Loop with { OnProgress = progress.Add, Workers = ThreadWorkers.Of(count) };
+        var result = new SweepTotals();
+        var found = (search with { Loop = loop }).Run(result.Add);
+        Assert.Equal(Enumerable.Range(1, found.Executions), progress);
         var coverage = Enum.GetValues<CoveragePoint>().Select(point => $"{point} {result.Coverage[point]}");
-        return $"{result.Counts} {string.Join(", ", coverage)} {result.ToStop(options.Strategy)} "
+        return $"{result.Counts} {string.Join(", ", coverage)} {result.ToStop(loop.Strategy)} "
             + $"{result.Behaviours.Seen}/{result.Behaviours.Singletons}/{result.Behaviours.Doubletons} "
             + $"{result.Situations.Seen}/{result.Situations.Singletons}/{result.Situations.Doubletons} "
-            + (result.Failure is { } failure
-                ? $"0x{result.FailureSeed:x} 0x{failure.Hash:x16} {failure.Failure}"
+            + (found.Failure is { } failure
+                ? $"0x{found.Seed:x} 0x{failure.Hash:x16} {failure.Failure}"
                 : "held");
     }
 }

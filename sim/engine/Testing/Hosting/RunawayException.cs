@@ -14,4 +14,7 @@ internal sealed class RunawayException(string message, IReadOnlyList<Choice> cho
 
     /// <summary>The seed of the execution; null for a replay, and while a failure is shrunk.</summary>
     public ulong? Seed => seed;
+
+    /// <summary>Whether a step is still allocating, so that only the end of the process can stop it.</summary>
+    public bool KeepsAllocating { get; init; }
 }

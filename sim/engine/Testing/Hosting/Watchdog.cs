@@ -1,6 +1,4 @@
-using System.Collections.Concurrent;
 using System.Diagnostics;
-using System.Runtime.ExceptionServices;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Scheduling;
 
@@ -8,61 +6,96 @@ namespace Vigil.Sim.Testing.Hosting;
 
 /// <summary>Bounds the real time and the memory of every execution.</summary>
 /// <remarks>
-/// <see cref="Guard"/> runs an execution, which another thread polls and aborts if it exceeds its limits. Time is
-/// counted in polls, so a suspended machine or process is not mistaken for a hang.
+/// An execution runs on an <see cref="ExecutionThread"/>. Its caller polls it, and abandons it if it exceeds a limit.
+/// Time is counted in polls, so a suspended machine or process is not mistaken for a hang.
 /// </remarks>
-internal sealed class Watchdog(ExecutionLimits limits)
+internal static class Watchdog
 {
     /// <summary>The exit code of <c>vigil-sim</c> for an execution that exceeds its limits.</summary>
     private const int ExitCode = 5;
 
     private static readonly TimeSpan PollTime = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan WaitPollTime = TimeSpan.FromMilliseconds(10);
-
-    /// <summary>The watchdog of <see cref="Run"/>, which flows to the threads of all workers.</summary>
-    private static readonly AsyncLocal<Watchdog?> Current = new();
-
-    /// <summary>The watchdog of all other executions.</summary>
-    private static readonly Lazy<Watchdog> OfProcess = new(StartForProcess);
+    private static readonly AsyncLocal<ExecutionLimits?> Limits = new();
+    private static readonly AsyncLocal<Func<ulong?, string?>?> Command = new();
 
     private static int s_excused;
 
+    /// <summary>The execution that is guarded on this thread.</summary>
     [ThreadStatic]
     private static GuardedExecution? s_running;
-
-    private readonly ExecutionLimits _limits = limits;
-    private readonly ConcurrentDictionary<GuardedExecution, bool> _executions = new();
 
     /// <summary>The clock for limits of real time.</summary>
     public static TimeProvider RealClock => TimeProvider.System;
 
-    /// <summary>Runs an execution on this thread, within the limits. A nested call is part of the outer one.</summary>
-    /// <param name="execution">Runs the execution. Nothing that it has changed may be used after an abort.</param>
+    /// <summary>Sets the function that returns the command for a seed, in the current execution context.</summary>
+    /// <remarks>The watchdog prints that command if it has to end the process.</remarks>
+    public static void ReproduceWith(Func<ulong?, string?> command) => Command.Value = command;
+
+    /// <summary>Runs an execution within the limits. A nested call is part of the outer one.</summary>
+    /// <param name="execution">Runs the execution. If it is abandoned, it may still be changing its objects.</param>
     /// <param name="choices">Its choices; null if it makes none.</param>
     /// <param name="seed">Its seed; null if no seed determines it.</param>
     /// <param name="scheduler">Its scheduler; null if it has none, or if a nested call names it.</param>
-    /// <exception cref="RunawayException">The execution exceeded a limit, and was aborted.</exception>
+    /// <exception cref="RunawayException">The execution exceeded a limit, and was abandoned.</exception>
     public static void Guard(
         Action execution, ChoiceStream? choices = null, ulong? seed = null, Scheduler? scheduler = null)
     {
-        var watchdog = Current.Value ?? (Scheduler.Threads is null ? OfProcess.Value : null);
-        if (s_running is not null || watchdog is null || watchdog._limits.StepTime == TimeSpan.Zero)
+        if (s_running is { } outer)
         {
-            s_running?.Scheduler = scheduler ?? s_running.Scheduler;
+            outer.Watch(scheduler, choices, seed);
+        }
+
+        if (s_running is not null || Scheduler.Threads is not null)
+        {
             execution();
             return;
         }
 
-        var guarded = s_running = new GuardedExecution(choices, seed, watchdog._limits) { Scheduler = scheduler };
-        watchdog._executions[guarded] = true;
+        var guarded = new GuardedExecution();
+        guarded.Watch(scheduler, choices, seed);
+        Run(guarded, execution);
+    }
+
+    /// <summary>Runs work whose limits apply only between <see cref="BeginStep"/> and <see cref="EndStep"/>.</summary>
+    /// <exception cref="RunawayException">A step exceeded a limit, and was abandoned.</exception>
+    public static void GuardSteps(Action work) => Run(new GuardedExecution { MarksSteps = true }, work);
+
+    /// <summary>Marks the beginning of a step of <see cref="GuardSteps"/>.</summary>
+    public static void BeginStep() => s_running?.MarkStep(isRunning: true);
+
+    /// <summary>Marks the end of a step of <see cref="GuardSteps"/>.</summary>
+    public static void EndStep() => s_running?.MarkStep(isRunning: false);
+
+    /// <summary>Runs executions with their own limits. In a nested call, the outer limits apply.</summary>
+    public static void Within(ExecutionLimits limits, Action work)
+    {
+        var outer = Limits.Value;
+        Limits.Value = outer ?? limits;
         try
         {
-            guarded.Run(execution);
+            work();
         }
         finally
         {
-            watchdog._executions.TryRemove(guarded, out _);
-            s_running = null;
+            Limits.Value = outer;
+        }
+    }
+
+    /// <summary>Runs the executions of a user's test <see cref="Within"/> their limits.</summary>
+    /// <remarks>The race finder can't go on after a runaway. Its executions are therefore guarded as a whole.</remarks>
+    /// <returns>The failure of such an execution; otherwise null.</returns>
+    public static RunawayException? Run(ExecutionLimits limits, Action work)
+    {
+        try
+        {
+            var isWhole = Scheduler.Threads is not null && s_running is null;
+            Within(limits, isWhole ? () => Run(new GuardedExecution(), work) : work);
+            return null;
+        }
+        catch (RunawayException runaway)
+        {
+            return runaway;
         }
     }
 
@@ -101,84 +134,44 @@ internal sealed class Watchdog(ExecutionLimits limits)
         return isDone();
     }
 
-    /// <summary>Runs executions with their own limits, and abandons them if one can't be aborted.</summary>
-    /// <param name="limits">The limits. Without any, the work runs on this thread. A nested call has no effect.</param>
-    /// <param name="work">Runs the executions. Its exceptions are rethrown.</param>
-    /// <returns>The failure of an execution that is still running; null when the work has ended.</returns>
-    public static RunawayException? Run(ExecutionLimits limits, Action work)
+    private static void Run(GuardedExecution guarded, Action execution)
     {
-        if (Current.Value is not null)
-        {
-            work();
-            return null;
-        }
-
-        var watchdog = new Watchdog(limits);
-        ExceptionDispatchInfo? failure = null;
+        var limits = Limits.Value ?? ExecutionLimits.Default;
         if (limits.StepTime == TimeSpan.Zero || Debugger.IsAttached)
         {
-            Work();
-        }
-        else
-        {
-            var thread = new Thread(Work) { IsBackground = true, Name = "simulation" };
-            thread.Start();
-            while (!thread.Join(PollTime))
-            {
-                if (watchdog.Poll() is { } abandoned)
-                {
-                    return abandoned;
-                }
-            }
+            execution();
+            return;
         }
 
-        failure?.Throw();
-        return null;
-
-        void Work()
+        var thread = ExecutionThread.Start(() =>
         {
-            Current.Value = watchdog;
+            s_running = guarded;
             try
             {
-                work();
-            }
-            catch (Exception thrown)
-            {
-                failure = ExceptionDispatchInfo.Capture(thrown);
+                execution();
             }
             finally
             {
-                Current.Value = null;
+                s_running = null;
             }
-        }
-    }
-
-    /// <summary>No caller can abandon these executions. If one can't be aborted, the process ends.</summary>
-    private static Watchdog StartForProcess()
-    {
-        var watchdog = new Watchdog(ExecutionLimits.Default);
-        new Thread(() =>
+        });
+        while (!thread.TryJoin(PollTime))
         {
-            RunawayException? stuck;
-            while ((stuck = watchdog.Poll()) is null)
+            var counts = Volatile.Read(ref s_excused) == 0 && !Debugger.IsAttached;
+            if (guarded.Poll(limits, counts ? PollTime : TimeSpan.Zero) is not { } runaway)
             {
-                Thread.Sleep(PollTime);
+                continue;
             }
 
-            Console.Error.Write(FailureSections.Abandoned(stuck));
-            Environment.Exit(ExitCode);
-        })
-        {
-            IsBackground = true,
-            Name = "watchdog",
-        }.UnsafeStart();
-        return watchdog;
-    }
+            if (runaway.KeepsAllocating)
+            {
+                var command = FailureSections.BySeed(Command.Value?.Invoke(runaway.Seed));
+                Console.Error.Write($"{FailureSections.Abandoned(runaway)}{command}The process ends to stop it.\n");
+                Environment.Exit(ExitCode);
+            }
 
-    private RunawayException? Poll()
-    {
-        var waited = Volatile.Read(ref s_excused) == 0 ? PollTime : TimeSpan.Zero;
-        return Debugger.IsAttached ? null : _executions.Keys.Select(execution => execution.Poll(waited))
-            .FirstOrDefault(static stuck => stuck is not null);
+            guarded.Scheduler?.Abandon();
+            throw runaway;
+        }
     }
 }

@@ -249,12 +249,6 @@ public sealed class Law
         JoinsWithData,
     ];
 
-    /// <summary>The former name of <see cref="WatchesShared"/>.</summary>
-    public static Law Shares => WatchesShared;
-
-    /// <summary>The former name of <see cref="PeersAuthenticated"/>.</summary>
-    public static Law Proven => PeersAuthenticated;
-
     /// <summary>A single word, for tables and file names.</summary>
     public string Name { get; }
 
@@ -266,12 +260,4 @@ public sealed class Law
 
     /// <summary>Returns the name.</summary>
     public override string ToString() => Name;
-
-    /// <summary>Translates a name that a released build used in files and arguments.</summary>
-    internal static string CurrentName(string name) => name switch
-    {
-        nameof(Shares) => WatchesShared.Name,
-        nameof(Proven) => PeersAuthenticated.Name,
-        _ => name,
-    };
 }

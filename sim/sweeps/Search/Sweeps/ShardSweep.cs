@@ -1,8 +1,6 @@
 using Vigil.Sim.Engine.Determinism;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Strategies;
-using Vigil.Sim.Testing.Hosting;
 
 namespace Vigil.Sim.Harness.Search.Sweeps;
 
@@ -20,27 +18,17 @@ internal static class ShardSweep
     /// <param name="stop">
     /// Cancels the run, even while a failure is being shrunk; that execution is then not counted.
     /// </param>
-    /// <exception cref="ArgumentException">The executions depend on each other.</exception>
     /// <exception cref="NotDeterministicException">The same choices produced two different executions.</exception>
     public static void Run(ShardResult part, SuiteFailures failures, Func<bool> afterEach, CancellationToken stop)
     {
-        var plan = part.Plan;
-        if (plan.Strategy == Strategy.CoyoteQLearning)
-        {
-            throw new ArgumentException(
-                "With Coyote's Q-learning an execution depends on the earlier executions.", nameof(part));
-        }
-
         failures = failures with { Shrinker = new() { Limits = new() { Stop = stop } } };
-        var setup = plan.Setup;
         var continues = true;
         while (continues && !part.IsDone && !stop.IsCancellationRequested)
         {
             // A strategy that learns restarts with each block. To resume within one, its beginning is repeated.
-            var repeats = part.Next % plan.Block;
-            var first = part.Next - repeats;
-            var loop = new SearchLoop(plan.Strategy, plan.SeedOf(first), plan.Block, Watchdog.RealClock);
-            var search = new SuiteSearch(setup, loop with { Stop = stop }) { Offset = first };
+            var search = part.Plan.SearchOf(part.Next);
+            var repeats = part.Next - search.Offset;
+            search = search with { Loop = search.Loop with { Stop = stop } };
             search.RunWhile((run, _) =>
             {
                 var isRepeated = repeats-- > 0;

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Strategies.Estimates;
@@ -125,12 +124,10 @@ internal sealed record SweepDocument(
 
         foreach (var (law, times) in Broken)
         {
-            Demand(
-                Law.All.Any(known => known.Name == Law.CurrentName(law)) && times > 0,
-                $"property '{law}', violated {times} times, is invalid");
+            Demand(times > 0, $"property '{law}', violated {times} times, is invalid");
             var kept = Failures.Count(failure => failure.Law == law);
             Demand(kept == Math.Min(times, SweepTotals.MaxFailures), $"it has {kept} failures of {law}, of {times}");
-            answer.Broken.Add(Law.CurrentName(law), times);
+            answer.Broken.Add(law, times);
         }
 
         foreach (var failure in Failures)
@@ -139,8 +136,8 @@ internal sealed record SweepDocument(
                 Broken.ContainsKey(failure.Law),
                 $"the property '{failure.Law}' of a failure is not listed as violated");
             Demand(Path.GetFileName(failure.Schedule) == failure.Schedule, $"'{failure.Schedule}' is not a file name");
-            var property = Law.CurrentName(failure.Law);
-            answer.Failures.Add(new FoundFailure(ToNumber(failure.Seed), property, failure.Message, failure.Schedule));
+            answer.Failures.Add(
+                new FoundFailure(ToNumber(failure.Seed), failure.Law, failure.Message, failure.Schedule));
         }
 
         foreach (var (behaviour, times) in Behaviours)

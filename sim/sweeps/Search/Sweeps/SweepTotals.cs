@@ -7,7 +7,7 @@ using Vigil.Sim.Strategies.Estimates;
 namespace Vigil.Sim.Harness.Search.Sweeps;
 
 /// <summary>The results of a sweep or a part. Adjacent parts can be added up in the order of their seeds.</summary>
-internal class SweepTotals
+internal sealed class SweepTotals
 {
     /// <summary>The maximum number of failures to keep per law: those with the first seeds.</summary>
     public const int MaxFailures = 10;
@@ -32,6 +32,9 @@ internal class SweepTotals
     /// </summary>
     public SpeciesCounts Situations { get; } = new();
 
+    /// <summary>What this process has simulated and checked. Files don't store it.</summary>
+    public SweepWork Work { get; private set; }
+
     /// <summary>The real time, summed over all parts.</summary>
     public TimeSpan Elapsed { get; set; }
 
@@ -49,6 +52,9 @@ internal class SweepTotals
     public SweepStop ToStop(Strategy strategy) =>
         SweepStop.Of(Counts, Behaviours, Situations, strategy, BrokenCount > 0);
 
+    /// <summary>Adds the next execution, and stores no failure.</summary>
+    public void Add(SuiteRun run) => Add(run, failure: null);
+
     /// <summary>Adds the next execution.</summary>
     /// <param name="run">The execution. If an exception has ended it, only its violation is counted.</param>
     /// <param name="failure">
@@ -58,6 +64,7 @@ internal class SweepTotals
     {
         var report = run.Report as ExecutionReport;
         Counts = Counts.Plus(report is null ? new SweepCounts { Executions = 1 } : SweepCounts.Of(report));
+        Work = report is null ? Work : Work.Plus(report);
         Coverage.Add(report?.Coverage ?? new());
         Behaviours.Add(report?.Class ?? 0);
         Situations.Add(report?.Situation ?? 0);

@@ -5,7 +5,7 @@ namespace Vigil.Sim.Harness.Search.Sweeps;
 /// <summary>One of the n parts of a sweep.</summary>
 /// <param name="Index">The number of the part, from 1.</param>
 /// <param name="Count">The number of parts.</param>
-public sealed record Shard(int Index, int Count)
+internal sealed record Shard(int Index, int Count)
 {
     /// <summary>The whole sweep as a single part.</summary>
     public static Shard Whole { get; } = new(1, 1);

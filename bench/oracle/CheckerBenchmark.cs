@@ -1,9 +1,10 @@
 using System.Globalization;
+using Vigil.Sim.Harness.Checks.Oracle;
 
-namespace Vigil.Sim.Harness.Checks.Oracle;
+namespace Vigil.Bench;
 
 /// <summary>Measures the oracle on a synthetic history of 50 clients and 50 keys.</summary>
-public static class CheckerBenchmark
+internal static class CheckerBenchmark
 {
     /// <summary>Generates a valid history, checks it, and reports the time taken and the live memory.</summary>
     /// <param name="operations">The number of operations, at least 1.</param>
@@ -11,12 +12,11 @@ public static class CheckerBenchmark
     /// The percentage of operations with an unknown outcome; half of them take effect.
     /// </param>
     /// <param name="seed">The random seed; equal seeds generate equal histories.</param>
-    /// <param name="time">The real clock, passed in because simulated code must not access it directly.</param>
+    /// <param name="time">The real clock.</param>
     /// <returns>One line of human-readable results.</returns>
     /// <exception cref="InvalidOperationException">The oracle did not accept the valid history.</exception>
     public static string Run(int operations, int unknownPercent, int seed, TimeProvider time)
     {
-        ArgumentNullException.ThrowIfNull(time);
         var before = GC.GetTotalMemory(forceFullCollection: true);
         var history = new SyntheticClients(time, unknownPercent, seed).Run(operations);
         var historyBytes = GC.GetTotalMemory(forceFullCollection: true) - before;

@@ -4,7 +4,7 @@ namespace Vigil.Sim.Harness.Suites.Raft;
 /// A situation that a sweep of Raft must have reached at least once; otherwise it did not test what it claims to
 /// test.
 /// </summary>
-public enum RaftCoveragePoint
+internal enum RaftCoveragePoint
 {
     /// <summary>A second node became leader.</summary>
     LeaderChanged,

@@ -5,4 +5,4 @@ namespace Vigil.Sim.Harness.Search.Sweeps;
 /// <param name="Law">The violated law.</param>
 /// <param name="Message">What happened instead, after shrinking.</param>
 /// <param name="Schedule">The name of its schedule file in the same directory.</param>
-public sealed record FoundFailure(ulong Seed, string Law, string Message, string Schedule);
+internal sealed record FoundFailure(ulong Seed, string Law, string Message, string Schedule);

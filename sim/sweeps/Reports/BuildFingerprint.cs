@@ -3,7 +3,7 @@ using System.Reflection;
 namespace Vigil.Sim.Harness.Reports;
 
 /// <summary>Identifies builds, because the results of a seed only apply to the build that produced them.</summary>
-public static class BuildFingerprint
+internal static class BuildFingerprint
 {
     private const string Ours = "Vigil.";
 
@@ -11,13 +11,10 @@ public static class BuildFingerprint
     /// The module version ID of each assembly that executions run, by name. The compiler derives it from the sources,
     /// so copies of a build have equal IDs on every machine.
     /// </summary>
-    public static SortedDictionary<string, string> OfThisBuild() => Of(typeof(BuildFingerprint).Assembly);
-
-    /// <summary>The module version IDs of an assembly and of the Vigil assemblies that it references.</summary>
-    internal static SortedDictionary<string, string> Of(Assembly root)
+    public static SortedDictionary<string, string> OfThisBuild()
     {
         var versions = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        Collect(root, versions);
+        Collect(typeof(BuildFingerprint).Assembly, versions);
         return versions;
     }
 

@@ -4,12 +4,12 @@ using Vigil.Sim.Harness.Mutation.Etcd;
 using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies;
 
-namespace Vigil.Sim.Cli.Museum;
+namespace Vigil.Sim.Cli.EtcdBugs;
 
 /// <summary>
-/// <c>sim museum</c>: measures how quickly bugs that etcd once had are found when they are reintroduced here.
+/// <c>sim etcd-bugs</c>: measures how quickly bugs that etcd once had are found when they are reintroduced here.
 /// </summary>
-internal static class MuseumCommand
+internal static class EtcdBugsCommand
 {
     /// <summary>The maximum number of executions for shrinking. Those of a cluster take fifty times as long.</summary>
     private const int ShrinkExecutionsMax = 10_000;
@@ -39,8 +39,7 @@ internal static class MuseumCommand
 
     private static readonly Option<Strategy[]> By = new("--strategy")
     {
-        Description = "The search strategies to measure. Each strategy gets its own row. Coyote's strategies are not "
-            + "supported.",
+        Description = "The search strategies to measure. Each strategy gets its own row.",
         AllowMultipleArgumentsPerToken = true,
         DefaultValueFactory = static _ => [Strategy.Random],
     };
@@ -74,7 +73,6 @@ internal static class MuseumCommand
         {
             SeedCount, Budget, Only, By, Out, List, Format,
         };
-        command.Aliases.Add("museum");
         command.Excludes(List, "has no effect with --list.", SeedCount, Budget, By, Out);
         command.SetAction(Run);
         return command;
@@ -86,7 +84,7 @@ internal static class MuseumCommand
         var (seeds, budget) = (parsed.GetValue(SeedCount), parsed.GetValue(Budget));
         var strategies = parsed.GetValue(By) ?? [];
         var keys = parsed.GetValue(Only) ?? [];
-        if (WhyNot(parsed.GetValue(Format), seeds, budget, strategies, keys) is { } reason)
+        if (WhyNot(parsed.GetValue(Format), seeds, budget, keys) is { } reason)
         {
             return SearchOptions.ReportError(reason);
         }
@@ -95,7 +93,7 @@ internal static class MuseumCommand
             [.. keys.Length == 0 ? KnownEtcdBugs.All : keys.Select(KnownEtcdBugs.Find).OfType<KnownBug>().Distinct()];
         if (parsed.GetValue(List))
         {
-            Console.Write(isJson ? MuseumJson.Of(exhibits) : MuseumList.Write());
+            Console.Write(isJson ? EtcdBugsJson.Of(exhibits) : EtcdBugsList.Write());
             return ExitCodes.Held;
         }
 
@@ -112,7 +110,7 @@ internal static class MuseumCommand
     private static int Run(
         KnownBug[] exhibits, Strategy[] strategies, int seeds, int budget, string? path, bool isJson)
     {
-        var folder = path is null ? null : new MuseumFolder(path);
+        var folder = path is null ? null : new ResultFolder(path);
         folder?.Create();
         Termination.Kept = path is null ? "" : $"The results so far are in {path}. Run the same command to continue.";
         var runner = new MutantRunner(strategies, seeds)
@@ -120,14 +118,14 @@ internal static class MuseumCommand
             Executions = budget,
             ShrinkExecutions = static mutant =>
                 mutant.Suite == SuiteCatalog.Server ? ShrinkExecutionsMax : MaxClusterShrinkExecutions,
-            IsMuseum = true,
+            IsOfEtcd = true,
             Folder = folder,
         };
         var rows = runner.Run([.. exhibits.Select(static bug => bug.Mutant)]);
-        Console.Write(isJson ? MuseumJson.Of(rows) : MutantTable.Write(rows, isMuseum: true));
+        Console.Write(isJson ? EtcdBugsJson.Of(rows) : $"{MutantTable.Write(rows)}\n{MutantTable.Sum(rows)}\n");
         if (folder is not null)
         {
-            Termination.WriteFile(folder.Index, MuseumPage.Write(rows, seeds, budget, folder));
+            Termination.WriteFile(folder.Index, EtcdBugsPage.Write(rows, seeds, budget, folder));
             if (!isJson)
             {
                 Console.WriteLine($"report    {folder.Index}");
@@ -137,11 +135,9 @@ internal static class MuseumCommand
         return MutantRunner.ExitCodeOf(rows);
     }
 
-    private static string? WhyNot(string? format, int seeds, int budget, Strategy[] strategies, string[] keys) =>
+    private static string? WhyNot(string? format, int seeds, int budget, string[] keys) =>
         format is not ("simple" or "json") ? $"--write-out: '{format}' is neither simple nor json."
         : seeds < 1 || budget < 1 ? "--seeds and --executions must be at least 1."
-        : strategies.Any(Searches.OfCoyote.Contains)
-            ? "--strategy: this command does not support Coyote's strategies. Use the `bugs` command."
         : Array.Find(keys, key => KnownEtcdBugs.Find(key) is null) is { } unknown
             ? $"--exhibit: there is no '{unknown}'. Choose one of: "
                 + $"{string.Join(", ", KnownEtcdBugs.All.Select(exhibit => exhibit.Key))}."

@@ -1,7 +1,7 @@
 namespace Vigil.Sim.Harness.Suites.Raft;
 
 /// <summary>A guarantee of Raft, identified by name. There is one instance per law; compare by reference.</summary>
-public sealed class RaftLaw
+internal sealed class RaftLaw
 {
     private RaftLaw(string name, string guarantee)
     {
@@ -83,9 +83,6 @@ public sealed class RaftLaw
         InvariantHeld, Validity,
     ];
 
-    /// <summary>The former name of <see cref="NoRedundantMessages"/>.</summary>
-    public static RaftLaw Thrift => NoRedundantMessages;
-
     /// <summary>A single word, for tables.</summary>
     public string Name { get; }
 
@@ -100,4 +97,4 @@ public sealed class RaftLaw
 /// <param name="Law">The violated law.</param>
 /// <param name="Message">What happened instead.</param>
 /// <param name="Step">The step at which it was detected.</param>
-public sealed record RaftViolation(RaftLaw Law, string Message, int Step);
+internal sealed record RaftViolation(RaftLaw Law, string Message, int Step);

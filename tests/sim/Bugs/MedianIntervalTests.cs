@@ -1,7 +1,7 @@
 using Vigil.Sim.Harness.Mutation;
 using Xunit;
 
-namespace Vigil.Tests.Sim.Museum;
+namespace Vigil.Tests.Sim.Bugs;
 
 /// <summary>
 /// Medians and their confidence intervals, compared with ranks from published tables of the binomial distribution.

@@ -1,4 +1,6 @@
 using System.Globalization;
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies;
 
 namespace Vigil.Sim.Harness.Search.Sweeps;
@@ -6,12 +8,10 @@ namespace Vigil.Sim.Harness.Search.Sweeps;
 /// <summary>The parameters of a sweep, which all of its parts share.</summary>
 /// <param name="FirstSeed">The seed of the first execution; each further one adds 1.</param>
 /// <param name="Executions">The total number of executions in all parts.</param>
-/// <param name="Strategy">
-/// The strategy. Coyote's Q-learning is not supported, because its executions depend on all previous ones.
-/// </param>
+/// <param name="Strategy">The strategy.</param>
 /// <param name="Mutant">The mutant to activate in the code under test; empty for none.</param>
 /// <param name="Build">The module version ID of each assembly, by name.</param>
-public sealed record SweepPlan(
+internal sealed record SweepPlan(
     ulong FirstSeed,
     long Executions,
     Strategy Strategy,
@@ -26,6 +26,20 @@ public sealed record SweepPlan(
 
     /// <summary>The number of consecutive executions that must stay within one part.</summary>
     public int Block => Searches.IsIndependent(Strategy) ? 1 : LearningBlock;
+
+    /// <summary>What the executions run.</summary>
+    public Setup Setup => DeliberateBugs.SetupFor(Mutant, Members);
+
+    /// <summary>The search of the block that contains an execution, given its index from 0.</summary>
+    public SuiteSearch SearchOf(long execution)
+    {
+        var first = execution - (execution % Block);
+        return SuiteSearch.Of(Setup, Block, Strategy, SeedOf(first)) with { Offset = first };
+    }
+
+    /// <summary>The command that replays an execution, after the earlier executions of its block.</summary>
+    public string? CommandFor(string program, ulong seed) =>
+        SearchOf(unchecked((long)(seed - FirstSeed))).CommandFor(program, seed);
 
     /// <summary>The seed of an execution, given its index from 0.</summary>
     public ulong SeedOf(long execution) => unchecked(FirstSeed + (ulong)execution);

@@ -2,10 +2,10 @@ using System.Globalization;
 using System.Text;
 using Vigil.Sim.Harness.Mutation.Etcd;
 
-namespace Vigil.Sim.Cli.Museum;
+namespace Vigil.Sim.Cli.EtcdBugs;
 
 /// <summary>Formats the exhibits and their stories as Markdown.</summary>
-internal static class MuseumList
+internal static class EtcdBugsList
 {
     private const int MaxColumns = 120;
 

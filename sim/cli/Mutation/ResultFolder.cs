@@ -7,14 +7,14 @@ using Vigil.Sim.Testing.Explain;
 namespace Vigil.Sim.Cli.Mutation;
 
 /// <summary>
-/// The output directory of a museum: the results of all searches, the shrunk schedule and the page of each exhibit,
-/// and an index page.
+/// The output directory of <c>etcd-bugs</c>: the results of all searches, the shrunk schedule and the page of each
+/// bug, and an index page.
 /// </summary>
 /// <remarks>
 /// Each result is appended to its exhibit's file immediately, so an interrupted run can be resumed, and several
 /// processes can share a directory if they search for different exhibits.
 /// </remarks>
-internal sealed class MuseumFolder(string path)
+internal sealed class ResultFolder(string path)
 {
     public static readonly JsonSerializerOptions Json = new() { PropertyNamingPolicy = JsonNamingPolicy.CamelCase };
 

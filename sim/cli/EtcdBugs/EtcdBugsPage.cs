@@ -3,17 +3,17 @@ using Vigil.Sim.Cli.Mutation;
 using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Mutation.Etcd;
 
-namespace Vigil.Sim.Cli.Museum;
+namespace Vigil.Sim.Cli.EtcdBugs;
 
-/// <summary>Formats a museum as a self-contained HTML page.</summary>
-internal static class MuseumPage
+/// <summary>Formats the results as a self-contained HTML page.</summary>
+internal static class EtcdBugsPage
 {
     /// <summary>Formats the page.</summary>
     /// <param name="rows">The results of the searches.</param>
     /// <param name="seeds">The number of searches per exhibit and strategy.</param>
     /// <param name="budget">The maximum number of executions per search.</param>
     /// <param name="folder">The directory with the exhibits' own pages.</param>
-    public static string Write(IReadOnlyList<MutantRow> rows, int seeds, int budget, MuseumFolder folder)
+    public static string Write(IReadOnlyList<MutantRow> rows, int seeds, int budget, ResultFolder folder)
     {
         var data = new
         {
@@ -30,13 +30,13 @@ internal static class MuseumPage
         };
 
         // The default encoder escapes everything that could close the script element around the data.
-        return Read("museum.html")
-            .Replace("/*STYLE*/", Read("museum.css"), StringComparison.Ordinal)
-            .Replace("/*SCRIPT*/", Read("museum.js"), StringComparison.Ordinal)
-            .Replace("/*DATA*/", JsonSerializer.Serialize(data, MuseumFolder.Json), StringComparison.Ordinal);
+        return Read("etcd-bugs.html")
+            .Replace("/*STYLE*/", Read("etcd-bugs.css"), StringComparison.Ordinal)
+            .Replace("/*SCRIPT*/", Read("etcd-bugs.js"), StringComparison.Ordinal)
+            .Replace("/*DATA*/", JsonSerializer.Serialize(data, ResultFolder.Json), StringComparison.Ordinal);
     }
 
-    private static object RowOf(KnownBug bug, MutantRow row, MuseumFolder folder) => new
+    private static object RowOf(KnownBug bug, MutantRow row, ResultFolder folder) => new
     {
         bug.Key,
         bug.Title,
@@ -57,12 +57,12 @@ internal static class MuseumPage
         worst = MutantTable.Seconds(row.Seconds.Worst),
         row.Shrunk?.Steps,
         row.Shrunk?.StoryLines,
-        page = folder.HasPage(bug.Key) ? MuseumFolder.PageOf(bug.Key) : null,
+        page = folder.HasPage(bug.Key) ? ResultFolder.PageOf(bug.Key) : null,
     };
 
     private static string Read(string name)
     {
-        using var stream = typeof(MuseumPage).Assembly.GetManifestResourceStream($"museum/{name}")
+        using var stream = typeof(EtcdBugsPage).Assembly.GetManifestResourceStream($"etcd-bugs/{name}")
             ?? throw new InvalidOperationException($"The HTML report resource {name} is missing from this build.");
         using var reader = new StreamReader(stream);
         return reader.ReadToEnd();

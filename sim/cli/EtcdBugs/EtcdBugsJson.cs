@@ -3,12 +3,12 @@ using Vigil.Sim.Cli.Mutation;
 using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Mutation.Etcd;
 
-namespace Vigil.Sim.Cli.Museum;
+namespace Vigil.Sim.Cli.EtcdBugs;
 
 /// <summary>Formats exhibits and search results as JSON with a final newline.</summary>
-internal static class MuseumJson
+internal static class EtcdBugsJson
 {
-    private static readonly JsonSerializerOptions Json = new(MuseumFolder.Json) { WriteIndented = true };
+    private static readonly JsonSerializerOptions Json = new(ResultFolder.Json) { WriteIndented = true };
 
     /// <summary>Formats exhibits without results.</summary>
     public static string Of(IReadOnlyList<KnownBug> exhibits) => Text(exhibits.Select(Describe));

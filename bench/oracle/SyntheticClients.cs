@@ -1,7 +1,8 @@
 using Vigil.Model;
+using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Checks.History;
 
-namespace Vigil.Sim.Harness.Checks.Oracle;
+namespace Vigil.Bench;
 
 /// <summary>
 /// Simulates clients of a correct store to benchmark the checker: many concurrent operations, some with unknown
@@ -20,14 +21,14 @@ internal sealed class SyntheticClients
     private readonly List<Call> _late = [];
     private readonly HistoryRecorder _recorder;
     private readonly int _unknownPercent;
-    private ulong _random;
+    private readonly RandomWalk _random;
     private State _state = State.Initial;
 
     public SyntheticClients(TimeProvider time, int unknownPercent, int seed)
     {
         _recorder = new HistoryRecorder(time);
         _unknownPercent = unknownPercent;
-        _random = (ulong)(uint)seed;
+        _random = new RandomWalk((ulong)(uint)seed);
         for (var i = 0; i < Keys; i++)
         {
             _keys[i] = Blob.Utf8($"key{i:00}");
@@ -129,17 +130,7 @@ internal sealed class SyntheticClients
         };
     }
 
-    /// <summary>SplitMix64, which is sufficient for a workload and gives the same values on every platform.</summary>
-    private int Draw(int bound)
-    {
-        unchecked
-        {
-            _random += 0x9e3779b97f4a7c15;
-            var mixed = (_random ^ (_random >> 30)) * 0xbf58476d1ce4e5b9;
-            mixed = (mixed ^ (mixed >> 27)) * 0x94d049bb133111eb;
-            return (int)((mixed ^ (mixed >> 31)) % (ulong)bound);
-        }
-    }
+    private int Draw(int bound) => _random.Choose(ChoiceKind.Workload, "", bound);
 
     private sealed class Call(Operation operation, bool isUnknown)
     {

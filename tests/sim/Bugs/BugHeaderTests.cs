@@ -4,7 +4,7 @@ using Vigil.Sim.Harness.Mutation.Etcd;
 using Vigil.Tests.Support;
 using Xunit;
 
-namespace Vigil.Tests.Sim.Museum;
+namespace Vigil.Tests.Sim.Bugs;
 
 /// <summary>The headers that describe the deliberate bugs, and the bugs of etcd among them.</summary>
 public sealed class BugHeaderTests

@@ -3,12 +3,12 @@ using Vigil.Sim.Cli;
 using Vigil.Tests.Support;
 using Xunit;
 
-namespace Vigil.Tests.Sim.Museum;
+namespace Vigil.Tests.Sim.Bugs;
 
-/// <summary>The command <c>sim museum</c>: its table, its pages, and the folder from which it continues.</summary>
-public sealed class MuseumCommandTests : IDisposable
+/// <summary>The command <c>sim etcd-bugs</c>: its table, its pages, and the folder from which it continues.</summary>
+public sealed class EtcdBugsCommandTests : IDisposable
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("museum");
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("etcd-bugs");
 
     private string Results => Path.Combine(_folder.FullName, "results", "5224.jsonl");
 
@@ -55,16 +55,15 @@ public sealed class MuseumCommandTests : IDisposable
     [InlineData("--exhibit", "99999", "there is no '99999'")]
     [InlineData("--seeds", "0", "must be at least 1")]
     [InlineData("-w", "xml", "neither simple nor json")]
-    [InlineData("--strategy", "CoyoteRandom", "does not support Coyote's")]
     [Trait("Category", "Slow")]
-    public void Invalid_museum_arguments_are_refused_with_the_reason(string option, string value, string reason)
+    public void Invalid_arguments_are_refused_with_the_reason(string option, string value, string reason)
     {
-        var (code, output, errors) = SimProcessRun.Run("museum", option, value);
+        var (code, output, errors) = SimProcessRun.Run("etcd-bugs", option, value);
         Assert.Equal(ExitCodes.Unusable, code);
         Assert.Empty(output);
         Assert.Contains(reason, errors, StringComparison.Ordinal);
     }
 
     private (int ExitCode, string Output, string Errors) Run(params string[] more) => SimProcessRun.Run(
-        ["museum", "--exhibit", "5224", "-n", "200", "--out", _folder.FullName, .. more]);
+        ["etcd-bugs", "--exhibit", "5224", "-n", "200", "--out", _folder.FullName, .. more]);
 }

@@ -11,7 +11,7 @@ namespace Vigil.Sim.Harness.Suites;
 /// <param name="About">What happens in it.</param>
 /// <param name="Workload">The clients' scripts and the faults.</param>
 /// <param name="Mutants">The mutants that can be detected in it.</param>
-public sealed record Scope(string Name, string About, Workload Workload, IReadOnlyList<string> Mutants)
+internal sealed record Scope(string Name, string About, Workload Workload, IReadOnlyList<string> Mutants)
 {
     private static readonly WorldOptions World = new() { Keys = 1, FreezesWhenQuiet = true };
 

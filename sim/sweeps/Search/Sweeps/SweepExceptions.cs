@@ -1,7 +1,7 @@
 namespace Vigil.Sim.Harness.Search.Sweeps;
 
 /// <summary>A file is not a sweep file that this build can read. The message says why.</summary>
-public sealed class SweepFormatException(string message) : Exception(message);
+internal sealed class SweepFormatException(string message) : Exception(message);
 
 /// <summary>The parts do not make up a sweep. The message says why.</summary>
-public sealed class SweepMergeException(string message) : Exception(message);
+internal sealed class SweepMergeException(string message) : Exception(message);
