@@ -31,7 +31,6 @@ internal sealed class Exits : EventListener
     /// <summary>Starts to call back: with true for a timer, with false for work.</summary>
     public static void Listen(Action<bool> onExit)
     {
-        s_onExit = onExit;
         s_listener ??= new Exits();
 
         // The pool checks only now and then whether events are enabled: queue work until one arrives.
@@ -42,6 +41,9 @@ internal sealed class Exits : EventListener
             ThreadPool.UnsafeQueueUserWorkItem(static ran => ran.Set(), ran, preferLocal: false);
             ran.Wait();
         }
+
+        // The caller is a static constructor. A probe that reads its thread statics can crash the runtime.
+        s_onExit = onExit;
     }
 
     /// <inheritdoc/>
