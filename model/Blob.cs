@@ -6,7 +6,7 @@ namespace Vigil.Model;
 /// <summary>An immutable sequence of bytes: a key or a value. The default is empty.</summary>
 /// <remarks>Ordered like etcd's keys: bytewise, unsigned, with a prefix before any longer key.</remarks>
 [SuppressMessage("Design", "CA1036", Justification = "Operators would invite comparing keys as numbers.")]
-public readonly struct Blob : IComparable<Blob>, IEquatable<Blob>
+internal readonly struct Blob : IComparable<Blob>, IEquatable<Blob>
 {
     /// <summary>The most bytes that <see cref="ToBrief"/> prints.</summary>
     private const int MaxBrief = 64;

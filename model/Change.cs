@@ -1,7 +1,7 @@
 namespace Vigil.Model;
 
 /// <summary>What happened to a key.</summary>
-public enum ChangeType
+internal enum ChangeType
 {
     /// <summary>The key was created or modified.</summary>
     Put,
@@ -15,7 +15,7 @@ public enum ChangeType
 /// <param name="Kv">The pair after the change; for a deletion only the key and mod_revision are set.</param>
 /// <param name="PrevKv">The pair before the change; null when the key did not exist.</param>
 /// <param name="Sub">The sub-revision: the change's index within its revision, from 0.</param>
-public sealed record Change(ChangeType Type, KeyValue Kv, KeyValue? PrevKv, int Sub)
+internal sealed record Change(ChangeType Type, KeyValue Kv, KeyValue? PrevKv, int Sub)
 {
     /// <summary>The revision of the change.</summary>
     public long Revision => Kv.ModRevision;

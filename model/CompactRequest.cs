@@ -6,7 +6,7 @@ namespace Vigil.Model;
 /// <param name="Revision">
 /// The revision to compact at: above the compacted revision, and at most the current one.
 /// </param>
-public sealed record CompactRequest(long Revision) : Request
+internal sealed record CompactRequest(long Revision) : Request
 {
     /// <summary>A readable form for reports.</summary>
     public override string ToString() => $"compact {Revision}";

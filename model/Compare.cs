@@ -1,7 +1,7 @@
 namespace Vigil.Model;
 
 /// <summary>The property of a key that a compare examines.</summary>
-public enum CompareTarget
+internal enum CompareTarget
 {
     /// <summary>The version.</summary>
     Version,
@@ -20,7 +20,7 @@ public enum CompareTarget
 }
 
 /// <summary>The relation that a compare requires between the key's property and the given operand.</summary>
-public enum CompareResult
+internal enum CompareResult
 {
     /// <summary>Equal to the given one.</summary>
     Equal,
@@ -43,7 +43,7 @@ public enum CompareResult
 /// <param name="Result">The required relation.</param>
 /// <param name="Number">The operand for every target except the value.</param>
 /// <param name="Value">The operand when the value is compared.</param>
-public sealed record Compare(
+internal sealed record Compare(
     KeyRange Range, CompareTarget Target, CompareResult Result, long Number = 0, Blob Value = default)
 {
     /// <summary>

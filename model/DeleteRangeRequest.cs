@@ -2,7 +2,7 @@ namespace Vigil.Model;
 
 /// <summary>Deletes the keys of a range. Creates one revision if it deletes any keys, otherwise none.</summary>
 /// <param name="Range">The keys to delete; the first key must not be empty.</param>
-public sealed record DeleteRangeRequest(KeyRange Range) : KvRequest
+internal sealed record DeleteRangeRequest(KeyRange Range) : KvRequest
 {
     /// <summary>Whether to return the deleted pairs.</summary>
     public bool PrevKv { get; init; }

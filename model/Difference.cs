@@ -1,7 +1,7 @@
 namespace Vigil.Model;
 
 /// <summary>Names the first field in which a value differs from the model's. Null means that they are equal.</summary>
-public static class Difference
+internal static class Difference
 {
     /// <summary>Compares two responses, and returns a clause such as "Kvs[1].Version is 3 instead of 2".</summary>
     public static string? Of(Response expected, Response actual) => Of("the response", expected, actual);

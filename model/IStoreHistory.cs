@@ -1,7 +1,7 @@
 namespace Vigil.Model;
 
 /// <summary>The writes and the compactions of a store so far. The rules of a watch depend on nothing else.</summary>
-public interface IStoreHistory
+internal interface IStoreHistory
 {
     /// <summary>The revision of the last write; 1 before the first.</summary>
     long Revision { get; }
@@ -17,7 +17,7 @@ public interface IStoreHistory
 }
 
 /// <summary>Reads earlier states from a history.</summary>
-public static class StoreHistoryExtensions
+internal static class StoreHistoryExtensions
 {
     /// <summary>Returns the pairs of a range at a revision in key order, even if the revision is compacted.</summary>
     public static IReadOnlyList<KeyValue> PairsAt(this IStoreHistory store, KeyRange range, long revision)

@@ -6,7 +6,7 @@ namespace Vigil.Model;
 /// Empty: only <paramref name="Key"/>. A single zero byte: every key from <paramref name="Key"/> on. Otherwise the
 /// exclusive end; if it is not above the key, the range is empty.
 /// </param>
-public readonly record struct KeyRange(Blob Key, Blob RangeEnd)
+internal readonly record struct KeyRange(Blob Key, Blob RangeEnd)
 {
     private static readonly Blob Zero = Blob.Wrap([0]);
 

@@ -7,7 +7,7 @@ namespace Vigil.Model;
 /// <param name="ModRevision">The revision of the write that created this version.</param>
 /// <param name="Version">The number of puts since the key was created, starting at 1. 0 for a deletion.</param>
 /// <param name="Lease">The attached lease; 0 = none.</param>
-public sealed record KeyValue(
+internal sealed record KeyValue(
     Blob Key, Blob Value, long CreateRevision, long ModRevision, long Version, long Lease = 0)
 {
     /// <summary>Creates the tombstone of a deletion, which has only the key and the revision.</summary>

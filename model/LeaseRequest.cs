@@ -6,7 +6,7 @@ namespace Vigil.Model;
 /// The TTL in seconds. Values below <see cref="MinSeconds"/> are raised to it; values above <see cref="SecondsMax"/>
 /// are refused.
 /// </param>
-public sealed record LeaseGrantRequest(long Id, long Seconds) : Request
+internal sealed record LeaseGrantRequest(long Id, long Seconds) : Request
 {
     /// <summary>The smallest TTL that is granted, in seconds.</summary>
     public const long MinSeconds = 2;
@@ -22,7 +22,7 @@ public sealed record LeaseGrantRequest(long Id, long Seconds) : Request
 /// Revokes a lease and deletes its keys in key order at one revision. Creates no revision when the lease has no keys.
 /// </summary>
 /// <param name="Id">The lease ID.</param>
-public sealed record LeaseRevokeRequest(long Id) : Request
+internal sealed record LeaseRevokeRequest(long Id) : Request
 {
     /// <summary>A readable form for reports.</summary>
     public override string ToString() => $"revoke lease {Id}";
@@ -32,7 +32,7 @@ public sealed record LeaseRevokeRequest(long Id) : Request
 /// Renews a lease for its full TTL. The model has no clock: it only reports whether the lease exists.
 /// </summary>
 /// <param name="Id">The lease ID.</param>
-public sealed record LeaseKeepAliveRequest(long Id) : Request
+internal sealed record LeaseKeepAliveRequest(long Id) : Request
 {
     /// <summary>A readable form for reports.</summary>
     public override string ToString() => $"keep lease {Id} alive";

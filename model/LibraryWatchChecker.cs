@@ -8,7 +8,7 @@ namespace Vigil.Model;
 /// requests, and snapshots in place of compaction errors.
 /// </summary>
 /// <remarks>Create it when the watch is requested. Each check throws a <see cref="WatchViolationException"/>.</remarks>
-public sealed class LibraryWatchChecker
+internal sealed class LibraryWatchChecker
 {
     private readonly IStoreHistory _store;
 

@@ -1,7 +1,7 @@
 namespace Vigil.Model;
 
 /// <summary>The reason why a request was refused. A refused request changes nothing.</summary>
-public enum ModelError
+internal enum ModelError
 {
     /// <summary>A key is empty.</summary>
     EmptyKey,

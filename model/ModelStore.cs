@@ -1,7 +1,7 @@
 namespace Vigil.Model;
 
 /// <summary>A <see cref="Model.State"/> that changes, and remembers its history. Not thread-safe.</summary>
-public sealed class ModelStore : IStoreHistory
+internal sealed class ModelStore : IStoreHistory
 {
     /// <summary>The changes of each revision, from revision 0.</summary>
     private readonly List<IReadOnlyList<Change>> _changes = [[], []];

@@ -4,7 +4,7 @@ namespace Vigil.Model;
 /// <param name="Range">The keys.</param>
 /// <param name="Reads">Whether the keys may be read.</param>
 /// <param name="Writes">Whether the keys may be put and deleted.</param>
-public sealed record Permission(KeyRange Range, bool Reads, bool Writes)
+internal sealed record Permission(KeyRange Range, bool Reads, bool Writes)
 {
     /// <summary>Whether the permissions together allow an access to every key of a range.</summary>
     /// <param name="granted">The permissions that the user has.</param>

@@ -3,7 +3,7 @@ namespace Vigil.Model;
 /// <summary>Sets the value of a key. Creates one revision.</summary>
 /// <param name="Key">The key; must not be empty.</param>
 /// <param name="Value">The value; must be empty with <see cref="IgnoreValue"/>.</param>
-public sealed record PutRequest(Blob Key, Blob Value) : KvRequest
+internal sealed record PutRequest(Blob Key, Blob Value) : KvRequest
 {
     /// <summary>
     /// The lease to attach; 0 for none, which detaches the present one. Must be 0 with <see cref="IgnoreLease"/>.

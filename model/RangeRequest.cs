@@ -1,7 +1,7 @@
 namespace Vigil.Model;
 
 /// <summary>The sort order of a range response.</summary>
-public enum SortOrder
+internal enum SortOrder
 {
     /// <summary>Ascending by key; ascending by the target if that is not the key.</summary>
     None,
@@ -14,7 +14,7 @@ public enum SortOrder
 }
 
 /// <summary>The property that a range response is sorted by. Ties stay in key order.</summary>
-public enum SortTarget
+internal enum SortTarget
 {
     /// <summary>By key.</summary>
     Key,
@@ -34,7 +34,7 @@ public enum SortTarget
 
 /// <summary>Reads the keys of a range at one revision. Does not create a revision.</summary>
 /// <param name="Range">The keys to read; the first key must not be empty. An empty range returns no pairs.</param>
-public sealed record RangeRequest(KeyRange Range) : KvRequest
+internal sealed record RangeRequest(KeyRange Range) : KvRequest
 {
     /// <summary>The revision to read at; 0 or less for the current one.</summary>
     public long Revision { get; init; }

@@ -1,7 +1,7 @@
 namespace Vigil.Model;
 
 /// <summary>A request to the store. Every kind of request is defined in this folder.</summary>
-public abstract record Request
+internal abstract record Request
 {
     private protected Request()
     {
@@ -9,7 +9,7 @@ public abstract record Request
 }
 
 /// <summary>A request that may also be part of a transaction.</summary>
-public abstract record KvRequest : Request
+internal abstract record KvRequest : Request
 {
     private protected KvRequest()
     {
@@ -17,4 +17,4 @@ public abstract record KvRequest : Request
 }
 
 /// <summary>An operation of a transaction that is empty, or of a later version of the API. It is refused.</summary>
-public sealed record UnknownOperation : KvRequest;
+internal sealed record UnknownOperation : KvRequest;

@@ -7,18 +7,18 @@ namespace Vigil.Model;
 /// Inside a transaction it is the store's revision as the transaction sees it; a recorder that has no header there
 /// uses 0. 0 for a refusal.
 /// </param>
-public abstract record Response(long Revision);
+internal abstract record Response(long Revision);
 
 /// <summary>The response to a put.</summary>
 /// <param name="Revision">The revision that the put created.</param>
 /// <param name="PrevKv">The previous pair; null when it was not requested or the key did not exist.</param>
-public sealed record PutResponse(long Revision, KeyValue? PrevKv) : Response(Revision);
+internal sealed record PutResponse(long Revision, KeyValue? PrevKv) : Response(Revision);
 
 /// <summary>The response to a deletion.</summary>
 /// <param name="Revision">The revision that the deletion created, or the current one when it deleted nothing.</param>
 /// <param name="Deleted">The number of deleted keys.</param>
 /// <param name="PrevKvs">The deleted pairs in key order if they were requested; otherwise empty.</param>
-public sealed record DeleteRangeResponse(long Revision, long Deleted, IReadOnlyList<KeyValue> PrevKvs)
+internal sealed record DeleteRangeResponse(long Revision, long Deleted, IReadOnlyList<KeyValue> PrevKvs)
     : Response(Revision);
 
 /// <summary>The response to a range request.</summary>
@@ -26,7 +26,7 @@ public sealed record DeleteRangeResponse(long Revision, long Deleted, IReadOnlyL
 /// <param name="Kvs">The pairs, in the requested order.</param>
 /// <param name="Count">The number of keys in the range, regardless of the limit and the filters.</param>
 /// <param name="More">True when the limit omitted pairs.</param>
-public sealed record RangeResponse(long Revision, IReadOnlyList<KeyValue> Kvs, long Count, bool More)
+internal sealed record RangeResponse(long Revision, IReadOnlyList<KeyValue> Kvs, long Count, bool More)
     : Response(Revision);
 
 /// <summary>The response to a transaction.</summary>
@@ -35,30 +35,30 @@ public sealed record RangeResponse(long Revision, IReadOnlyList<KeyValue> Kvs, l
 /// </param>
 /// <param name="Succeeded">True when every compare held.</param>
 /// <param name="Responses">One response for each operation of the branch that was executed.</param>
-public sealed record TxnResponse(long Revision, bool Succeeded, IReadOnlyList<Response> Responses)
+internal sealed record TxnResponse(long Revision, bool Succeeded, IReadOnlyList<Response> Responses)
     : Response(Revision);
 
 /// <summary>The response to a compaction.</summary>
 /// <param name="Revision">The store's current revision.</param>
-public sealed record CompactResponse(long Revision) : Response(Revision);
+internal sealed record CompactResponse(long Revision) : Response(Revision);
 
 /// <summary>The response to a lease grant.</summary>
 /// <param name="Revision">The store's current revision.</param>
 /// <param name="Id">The lease ID.</param>
 /// <param name="Seconds">The granted TTL in seconds.</param>
-public sealed record LeaseGrantResponse(long Revision, long Id, long Seconds) : Response(Revision);
+internal sealed record LeaseGrantResponse(long Revision, long Id, long Seconds) : Response(Revision);
 
 /// <summary>The response to a lease revocation.</summary>
 /// <param name="Revision">
 /// The revision that deleted the lease's keys, or a later one; the current revision when it had no keys.
 /// </param>
-public sealed record LeaseRevokeResponse(long Revision) : Response(Revision);
+internal sealed record LeaseRevokeResponse(long Revision) : Response(Revision);
 
 /// <summary>The response to a lease renewal.</summary>
 /// <param name="Revision">The store's current revision.</param>
 /// <param name="Seconds">The renewed TTL in seconds; 0 when the lease does not exist.</param>
-public sealed record LeaseKeepAliveResponse(long Revision, long Seconds) : Response(Revision);
+internal sealed record LeaseKeepAliveResponse(long Revision, long Seconds) : Response(Revision);
 
 /// <summary>The response to a request that was refused and changed nothing.</summary>
 /// <param name="Error">The reason.</param>
-public sealed record RefusedResponse(ModelError Error) : Response(0);
+internal sealed record RefusedResponse(ModelError Error) : Response(0);

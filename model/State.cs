@@ -8,7 +8,7 @@ namespace Vigil.Model;
 /// delete a creates 4, and deleting a again creates none and returns 4. A read at 3 finds a=1 until a compaction
 /// above 3.
 /// </remarks>
-public sealed class State
+internal sealed class State
 {
     /// <summary>The TTL of every lease; null when leases are assumed to exist.</summary>
     private readonly ImmutableSortedDictionary<long, long>? _leases;

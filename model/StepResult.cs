@@ -4,4 +4,4 @@ namespace Vigil.Model;
 /// <param name="Next">The state after the request; the same object when nothing changed.</param>
 /// <param name="Response">The response.</param>
 /// <param name="Changes">The changes in sub-revision order; empty exactly when no revision was created.</param>
-public readonly record struct StepResult(State Next, Response Response, IReadOnlyList<Change> Changes);
+internal readonly record struct StepResult(State Next, Response Response, IReadOnlyList<Change> Changes);

@@ -10,7 +10,7 @@ namespace Vigil.Model;
 /// model checker's state. Source: etcd's <c>v3rpc/watch.go</c> and <c>mvcc/watcher.go</c>.
 /// </remarks>
 /// <param name="store">The store that serves the stream.</param>
-public sealed class StreamChecker(IStoreHistory store)
+internal sealed class StreamChecker(IStoreHistory store)
 {
     /// <summary>The watches that the server has. A cancellation frees an ID before its response is read.</summary>
     private readonly SortedList<long, Watch> _served = [];

@@ -5,7 +5,7 @@ namespace Vigil.Model;
 /// anything, otherwise none.
 /// </summary>
 /// <remarks>The lists are compared by reference, so <c>==</c> does not mean equal contents.</remarks>
-public sealed record TxnRequest : KvRequest
+internal sealed record TxnRequest : KvRequest
 {
     /// <summary>
     /// The maximum number of operations: etcd's default for <c>max-txn-ops</c>. A nested transaction may use what the

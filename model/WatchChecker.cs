@@ -7,7 +7,7 @@ namespace Vigil.Model;
 /// The value is immutable. Each check returns the value after a response, or throws a
 /// <see cref="WatchViolationException"/>. Source: etcd's "KV API guarantees", section "Watch APIs".
 /// </remarks>
-public readonly record struct WatchChecker
+internal readonly record struct WatchChecker
 {
     private const int MaxListedRevisions = 8;
 

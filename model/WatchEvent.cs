@@ -6,7 +6,7 @@ namespace Vigil.Model;
 /// <param name="PrevKv">
 /// The pair before the change; null when it was not requested, is compacted, or did not exist.
 /// </param>
-public sealed record WatchEvent(ChangeType Type, KeyValue Kv, KeyValue? PrevKv)
+internal sealed record WatchEvent(ChangeType Type, KeyValue Kv, KeyValue? PrevKv)
 {
     /// <summary>The revision of the event.</summary>
     public long Revision => Kv.ModRevision;

@@ -2,7 +2,7 @@ namespace Vigil.Model;
 
 /// <summary>Asks for the changes of a range of keys. Specifies which events a watch gets.</summary>
 /// <param name="Range">The keys to watch. As in etcd, an empty key means a single zero byte.</param>
-public sealed record WatchRequest(KeyRange Range)
+internal sealed record WatchRequest(KeyRange Range)
 {
     /// <summary>The first revision to deliver; 0 for the changes after the watch is created.</summary>
     public long StartRevision { get; init; }

@@ -1,7 +1,7 @@
 namespace Vigil.Model;
 
 /// <summary>Where the store took the events of a response from. This decides about their previous pairs.</summary>
-public enum EventSource
+internal enum EventSource
 {
     /// <summary>Either of the other sources. A previous pair may be missing if the event is compacted.</summary>
     Unknown,
@@ -14,7 +14,7 @@ public enum EventSource
 }
 
 /// <summary>A response of a watch. Every kind of response is defined in this file.</summary>
-public abstract record WatchResponse
+internal abstract record WatchResponse
 {
     /// <summary>The ID of a response that belongs to no single watch.</summary>
     public const long NoWatchId = -1;

@@ -2,7 +2,7 @@ namespace Vigil.Model;
 
 /// <summary>The rules of a watch. Each has the name of the property that reports show.</summary>
 /// <remarks>The first five are etcd's guarantees. Its sixth, resumable, is these rules across a reconnect.</remarks>
-public enum WatchRule
+internal enum WatchRule
 {
     /// <summary>Events arrive in the order of their changes.</summary>
     Ordered,
@@ -54,7 +54,7 @@ public enum WatchRule
 /// <param name="rule">The rule.</param>
 /// <param name="subject">The beginning of the message, which names the watch or the stream.</param>
 /// <param name="problem">The rest of the message, without a period.</param>
-public sealed class WatchViolationException(WatchRule rule, string subject, string problem)
+internal sealed class WatchViolationException(WatchRule rule, string subject, string problem)
     : Exception($"{subject} {problem}.")
 {
     /// <summary>The rule.</summary>

@@ -18,7 +18,7 @@ public sealed class WatchGapTests(ITestOutputHelper output)
 
     private static readonly ActiveMutant Bug = new("SkipAfterSync");
 
-    public static TheoryData<int, Embedding> Deployments => new()
+    public static IEnumerable<object[]> Deployments => new TheoryData<int, Embedding>
     {
         { 0, Embedding.None },
         { 3, Embedding.None },
@@ -28,7 +28,7 @@ public sealed class WatchGapTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Deployments))]
-    public void A_gap_at_the_end_marks_only_the_missed_write(int members, Embedding embedding)
+    internal void A_gap_at_the_end_marks_only_the_missed_write(int members, Embedding embedding)
     {
         var report = Run(CatchUpThenWrite(members, embedding, writes: 1), Bug, new MessageLog());
 
@@ -46,7 +46,7 @@ public sealed class WatchGapTests(ITestOutputHelper output)
     [Theory]
     [MemberData(nameof(Deployments))]
     [Trait("Category", "Slow")]
-    public void A_gap_between_events_also_marks_the_delivery_that_skipped_it(int members, Embedding embedding)
+    internal void A_gap_between_events_also_marks_the_delivery_that_skipped_it(int members, Embedding embedding)
     {
         var report = Run(CatchUpThenWrite(members, embedding, writes: 2), Bug, new MessageLog());
 
@@ -57,7 +57,7 @@ public sealed class WatchGapTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Deployments))]
-    public void The_page_shows_the_state_change_before_the_missed_write(int members, Embedding embedding)
+    internal void The_page_shows_the_state_change_before_the_missed_write(int members, Embedding embedding)
     {
         var log = new MessageLog();
         var report = Run(CatchUpThenWrite(members, embedding, writes: 1), Bug, log);
@@ -70,7 +70,7 @@ public sealed class WatchGapTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Deployments))]
-    public void States_appear_only_with_a_log_and_a_violation_and_keep_the_hash(int members, Embedding embedding)
+    internal void States_appear_only_with_a_log_and_a_violation_and_keep_the_hash(int members, Embedding embedding)
     {
         var workload = CatchUpThenWrite(members, embedding, writes: 1);
         var unlogged = Run(workload, Bug, log: null);

@@ -1,7 +1,7 @@
 namespace Vigil.Sim.Harness.Checks;
 
 /// <summary>How often each <see cref="CoveragePoint"/> was reached.</summary>
-public sealed class CoverageCounts
+internal sealed class CoverageCounts
 {
     /// <summary>The coverage points that only a cluster can reach.</summary>
     public static IReadOnlyList<CoveragePoint> OfClusters { get; } =

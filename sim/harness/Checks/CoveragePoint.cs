@@ -3,7 +3,7 @@ namespace Vigil.Sim.Harness.Checks;
 /// <summary>
 /// A situation that a sweep must have reached at least once; otherwise it did not test what it claims to test.
 /// </summary>
-public enum CoveragePoint
+internal enum CoveragePoint
 {
     /// <summary>A call whose outcome the client never learned.</summary>
     UnknownOutcome,

@@ -11,7 +11,7 @@ namespace Vigil.Sim.Harness.Instrumentation;
 internal readonly record struct ReachedBranch(int Id, ulong Pending, (int Work, int Step)? At);
 
 /// <summary>Records the branches of <c>impl</c> that are reached, in instrumented assemblies.</summary>
-public static class Branches
+internal static class Branches
 {
     /// <summary>The name of the resource in which an instrumented assembly lists its branches.</summary>
     internal const string Resource = "branches";

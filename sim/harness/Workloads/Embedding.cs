@@ -1,7 +1,7 @@
 namespace Vigil.Sim.Harness.Workloads;
 
 /// <summary>Whether a workload runs on a <see cref="Vigil.Embedded.VigilStore"/>.</summary>
-public enum Embedding
+internal enum Embedding
 {
     /// <summary>The clients call servers over the simulated network.</summary>
     None,

@@ -25,12 +25,12 @@ namespace Vigil.Sim.Harness.Workloads;
 [JsonDerivedType(typeof(AlarmStep), "alarm")]
 [JsonDerivedType(typeof(HashStep), "hash")]
 [JsonDerivedType(typeof(StatusStep), "look")]
-public abstract record ScriptStep;
+internal abstract record ScriptStep;
 
 /// <summary>Puts a value that no other put of the execution uses.</summary>
 /// <param name="Key">The key.</param>
 /// <param name="PrevKv">Whether to request the previous pair.</param>
-public sealed record PutStep(int Key, bool PrevKv) : ScriptStep
+internal sealed record PutStep(int Key, bool PrevKv) : ScriptStep
 {
     /// <summary>
     /// The lease to attach: 0 for none, 1 for the lease that any client requested last, 2 for the one before it.
@@ -51,7 +51,7 @@ public sealed record PutStep(int Key, bool PrevKv) : ScriptStep
 /// <param name="Key">The first key.</param>
 /// <param name="Count">The number of keys; 1 sends a single-key request without a range end.</param>
 /// <param name="PrevKv">Whether to request the deleted pairs.</param>
-public sealed record DeleteStep(int Key, int Count, bool PrevKv) : ScriptStep;
+internal sealed record DeleteStep(int Key, int Count, bool PrevKv) : ScriptStep;
 
 /// <summary>Reads <paramref name="Count"/> neighboring keys.</summary>
 /// <param name="Key">The first key.</param>
@@ -60,7 +60,7 @@ public sealed record DeleteStep(int Key, int Count, bool PrevKv) : ScriptStep;
 /// The revision to read, as an offset back from the newest one that the client knows; 0 for the current state.
 /// </param>
 /// <param name="Limit">The maximum number of pairs to return; 0 for all.</param>
-public sealed record GetStep(int Key, int Count, int Back, int Limit) : ScriptStep
+internal sealed record GetStep(int Key, int Count, int Back, int Limit) : ScriptStep
 {
     /// <summary>Whether to send a serializable read, which the member may serve from its own state.</summary>
     public bool Serializable { get; init; }
@@ -98,7 +98,7 @@ public sealed record GetStep(int Key, int Count, int Back, int Limit) : ScriptSt
 }
 
 /// <summary>The numeric field of the request that a <see cref="GetStep"/> sets.</summary>
-public enum ReadNumber
+internal enum ReadNumber
 {
     /// <summary>No field.</summary>
     None,
@@ -123,7 +123,7 @@ public enum ReadNumber
 }
 
 /// <summary>The condition of a <see cref="TxnStep"/>.</summary>
-public enum TxnCondition
+internal enum TxnCondition
 {
     /// <summary>No condition: the success branch is always executed.</summary>
     None,
@@ -147,7 +147,7 @@ public enum TxnCondition
 /// <param name="Puts">The keys to put.</param>
 /// <param name="Deletes">The keys to delete, except those that are also put.</param>
 /// <param name="Reads">Whether to read all keys afterwards in the same transaction.</param>
-public sealed record TxnStep(
+internal sealed record TxnStep(
     int Key, TxnCondition Condition, IReadOnlyList<int> Puts, IReadOnlyList<int> Deletes, bool Reads) : ScriptStep
 {
     /// <summary>
@@ -197,13 +197,13 @@ public sealed record TxnStep(
 /// The operand: a version; an offset back from the newest revision that the client knows; a lease as in
 /// <see cref="PutStep.Lease"/>; or the number of a value written by the first client.
 /// </param>
-public sealed record ComparedRange(int Key, int Count, CompareTarget Target, CompareResult Result, int Number);
+internal sealed record ComparedRange(int Key, int Count, CompareTarget Target, CompareResult Result, int Number);
 
 /// <summary>Compacts the store's history.</summary>
 /// <param name="Back">
 /// The revision, as an offset back from the newest one that the client knows; negative for a future revision.
 /// </param>
-public sealed record CompactStep(int Back) : ScriptStep
+internal sealed record CompactStep(int Back) : ScriptStep
 {
     /// <summary>A revision to send unchanged; 0 to use <c>Back</c>.</summary>
     public long Exact { get; init; }
@@ -216,7 +216,7 @@ public sealed record CompactStep(int Back) : ScriptStep
 /// The start revision: 0 for the current one, otherwise an offset back from the newest one that the client knows;
 /// negative for a future revision.
 /// </param>
-public sealed record WatchStep(int Key, int Count, int Back) : ScriptStep
+internal sealed record WatchStep(int Key, int Count, int Back) : ScriptStep
 {
     /// <summary>A start revision to send unchanged; negative ones are refused. 0 to use <c>Back</c>.</summary>
     public long Exact { get; init; }
@@ -269,7 +269,7 @@ public sealed record WatchStep(int Key, int Count, int Back) : ScriptStep
 /// Opens one stream with many watches, bypassing the client library. The stream is not reopened when it breaks.
 /// </summary>
 /// <param name="Watches">The watches. The first one determines the reader's pace.</param>
-public sealed record StreamStep(IReadOnlyList<WatchStep> Watches) : ScriptStep
+internal sealed record StreamStep(IReadOnlyList<WatchStep> Watches) : ScriptStep
 {
     /// <summary>Whether the client chooses the watch IDs and tries to use one of them twice.</summary>
     public bool ChoosesIds { get; init; }
@@ -297,15 +297,15 @@ public sealed record StreamStep(IReadOnlyList<WatchStep> Watches) : ScriptStep
 /// <param name="Watch">
 /// The index among the client's watches, from 0. Ignored if there is no such watch or it has ended.
 /// </param>
-public sealed record StopWatchStep(int Watch) : ScriptStep;
+internal sealed record StopWatchStep(int Watch) : ScriptStep;
 
 /// <summary>Yields to other tasks.</summary>
 /// <param name="Steps">The number of times to yield.</param>
-public sealed record PauseStep(int Steps) : ScriptStep;
+internal sealed record PauseStep(int Steps) : ScriptStep;
 
 /// <summary>Grants a lease.</summary>
 /// <param name="Seconds">The requested TTL in seconds.</param>
-public sealed record GrantStep(long Seconds) : ScriptStep
+internal sealed record GrantStep(long Seconds) : ScriptStep
 {
     /// <summary>
     /// The lease whose ID to reuse, as in <see cref="PutStep.Lease"/>; refused while that lease exists. 0 for a new
@@ -316,11 +316,11 @@ public sealed record GrantStep(long Seconds) : ScriptStep
 
 /// <summary>Revokes a lease.</summary>
 /// <param name="Lease">The lease, as in <see cref="PutStep.Lease"/>. Ignored if there is no such lease.</param>
-public sealed record RevokeStep(int Lease) : ScriptStep;
+internal sealed record RevokeStep(int Lease) : ScriptStep;
 
 /// <summary>Renews a lease once.</summary>
 /// <param name="Lease">The lease, as in <see cref="PutStep.Lease"/>. Ignored if there is no such lease.</param>
-public sealed record KeepAliveStep(int Lease) : ScriptStep
+internal sealed record KeepAliveStep(int Lease) : ScriptStep
 {
     /// <summary>Another lease to renew concurrently over the same stream; 0 for none.</summary>
     public int Beside { get; init; }
@@ -329,18 +329,18 @@ public sealed record KeepAliveStep(int Lease) : ScriptStep
 /// <summary>Keeps a lease alive for a while with the client library's automatic renewal.</summary>
 /// <param name="Lease">The lease, as in <see cref="PutStep.Lease"/>. Ignored if there is no such lease.</param>
 /// <param name="Ms">The duration in milliseconds of virtual time.</param>
-public sealed record KeepStep(int Lease, int Ms) : ScriptStep;
+internal sealed record KeepStep(int Lease, int Ms) : ScriptStep;
 
 /// <summary>Waits.</summary>
 /// <param name="Ms">The duration in milliseconds of virtual time.</param>
-public sealed record SleepStep(int Ms) : ScriptStep;
+internal sealed record SleepStep(int Ms) : ScriptStep;
 
 /// <summary>Requests a leadership transfer. Its outcome is not checked.</summary>
 /// <param name="Member">The index of the target among the initial members.</param>
-public sealed record MoveLeaderStep(int Member) : ScriptStep;
+internal sealed record MoveLeaderStep(int Member) : ScriptStep;
 
 /// <summary>The action of an <see cref="AlarmStep"/>.</summary>
-public enum AlarmAct
+internal enum AlarmAct
 {
     /// <summary>Lists the alarms.</summary>
     List,
@@ -359,26 +359,26 @@ public enum AlarmAct
 /// <param name="Act">The action.</param>
 /// <param name="Member">The index of the member that the alarm is for; one past the last refers to no member.</param>
 /// <param name="IsCorrupt">True for a corruption alarm, false for a no-space alarm.</param>
-public sealed record AlarmStep(AlarmAct Act, int Member, bool IsCorrupt) : ScriptStep;
+internal sealed record AlarmStep(AlarmAct Act, int Member, bool IsCorrupt) : ScriptStep;
 
 /// <summary>Requests the hash of a member's key-value history.</summary>
 /// <param name="Member">The index of the member among the initial ones.</param>
 /// <param name="Back">
 /// The revision, as an offset back from the newest one that the client knows; 0 for the current one.
 /// </param>
-public sealed record HashStep(int Member, int Back) : ScriptStep;
+internal sealed record HashStep(int Member, int Back) : ScriptStep;
 
 /// <summary>Checks what a server reports.</summary>
 /// <param name="What">The report to check.</param>
 /// <param name="Member">The index of the server.</param>
-public sealed record StatusStep(StatusKind What, int Member) : ScriptStep
+internal sealed record StatusStep(StatusKind What, int Member) : ScriptStep
 {
     /// <summary>The lease to look up, as in <see cref="PutStep.Lease"/>.</summary>
     public int Lease { get; init; }
 }
 
 /// <summary>The report that a <see cref="StatusStep"/> checks.</summary>
-public enum StatusKind
+internal enum StatusKind
 {
     /// <summary>The server's status.</summary>
     Status,

@@ -2,7 +2,7 @@ namespace Vigil.Sim.Harness.Workloads;
 
 /// <summary>Options of servers and clients that are off by default, and limits that only large loads reach.</summary>
 [Flags]
-public enum Tuning
+internal enum Tuning
 {
     /// <summary>The defaults.</summary>
     None = 0,

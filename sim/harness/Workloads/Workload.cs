@@ -6,7 +6,7 @@ namespace Vigil.Sim.Harness.Workloads;
 /// <param name="World">The environment.</param>
 /// <param name="Clients">One script per client.</param>
 /// <param name="Faults">The faults to inject, in order.</param>
-public sealed record Workload(
+internal sealed record Workload(
     WorldOptions World, IReadOnlyList<ClientScript> Clients, IReadOnlyList<FaultStep> Faults)
 {
     /// <summary>The number of steps, including faults. Shrinking minimizes it.</summary>
@@ -27,4 +27,4 @@ public sealed record Workload(
 
 /// <summary>The script of one client.</summary>
 /// <param name="Steps">The steps. Each one waits for the previous one, except that watches run concurrently.</param>
-public sealed record ClientScript(IReadOnlyList<ScriptStep> Steps);
+internal sealed record ClientScript(IReadOnlyList<ScriptStep> Steps);

@@ -3,7 +3,7 @@ using Vigil.Sim.Harness.Workloads.Faults;
 namespace Vigil.Sim.Harness.Workloads;
 
 /// <summary>Generates smaller variants of a workload, starting with the largest reductions.</summary>
-public static class WorkloadShrinks
+internal static class WorkloadShrinks
 {
     /// <summary>The options that scripts, faults and time limits are drawn for, so that they can't be reset.</summary>
     private static readonly string[] Fixed =

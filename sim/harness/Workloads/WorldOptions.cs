@@ -6,7 +6,7 @@ using Vigil.Sim.Harness.Workloads.Faults;
 namespace Vigil.Sim.Harness.Workloads;
 
 /// <summary>The environment of an execution: everything except the clients' scripts and the faults.</summary>
-public sealed record WorldOptions
+internal sealed record WorldOptions
 {
     /// <summary>The number of keys that the clients share: <c>k0</c>, <c>k1</c> and so on. At least 1.</summary>
     public int Keys { get; init; } = 4;

@@ -16,11 +16,12 @@ public sealed class FaultOptionsTests
     /// <summary>These belong to points (<see cref="PointTests"/>), and no option names them.</summary>
     private static readonly IReadOnlyList<FaultKind> OfPoints = FaultKinds.In(FaultScope.InjectionPoint);
 
-    public static TheoryData<FaultKind> Kinds => [.. Enum.GetValues<FaultKind>().Except(OfPoints)];
+    public static IEnumerable<object[]> Kinds =>
+        Enum.GetValues<FaultKind>().Except(OfPoints).Select(static kind => new object[] { kind });
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public void Only_the_kinds_that_are_allowed_are_drawn(FaultKind kind)
+    internal void Only_the_kinds_that_are_allowed_are_drawn(FaultKind kind)
     {
         var scope = new WorkloadProfile { Faults = new FaultOptions { Kinds = [kind], MaxDrift = 0 } };
         var drawn = 0;
@@ -39,7 +40,7 @@ public sealed class FaultOptionsTests
     [Theory]
     [MemberData(nameof(Kinds))]
     [Trait("Category", "Long")]
-    public void An_execution_with_any_kind_of_fault_replays_from_its_schedule(FaultKind kind)
+    internal void An_execution_with_any_kind_of_fault_replays_from_its_schedule(FaultKind kind)
     {
         var scope = WorkloadProfile.OfCluster(3) with { Faults = FaultOptions.Cluster with { Kinds = [kind] } };
         for (var seed = 0UL; seed < 2; seed++)
@@ -80,7 +81,7 @@ public sealed class FaultOptionsTests
     [Theory]
     [MemberData(nameof(Kinds))]
     [Trait("Category", "Slow")]
-    public void The_system_survives_a_long_fault_of_each_kind(FaultKind kind)
+    internal void The_system_survives_a_long_fault_of_each_kind(FaultKind kind)
     {
         int[] victims = kind is FaultKind.Pause or FaultKind.SlowProcess or FaultKind.ClockJump
             ? [FaultStep.Server, 0] : [0];

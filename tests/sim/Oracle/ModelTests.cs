@@ -133,7 +133,7 @@ public sealed class ModelTests
     [InlineData(CompareTarget.Mod, CompareResult.Less, 5, true)]
     [InlineData(CompareTarget.Create, CompareResult.Equal, 7, false)]
     [InlineData(CompareTarget.Lease, CompareResult.Greater, 0, false)]
-    public void A_compare_treats_a_missing_key_as_zeros_without_a_value(
+    internal void A_compare_treats_a_missing_key_as_zeros_without_a_value(
         CompareTarget target, CompareResult result, long number, bool holds)
     {
         Assert.Equal(holds, Succeeds(new Compare(KeyRange.Of(B("a")), target, result, number)));

@@ -12,7 +12,7 @@ namespace Vigil.Sim.Harness.Checks.History;
 /// True when the execution continued after the last fault was healed until every live watch had time to receive
 /// everything.
 /// </param>
-public sealed record ExecutionHistory(
+internal sealed record ExecutionHistory(
     IReadOnlyList<Operation> Operations,
     IReadOnlyList<WatchRecord> Watches,
     IReadOnlyList<FaultRecord> Faults,

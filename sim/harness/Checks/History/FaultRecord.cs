@@ -1,7 +1,7 @@
 namespace Vigil.Sim.Harness.Checks.History;
 
 /// <summary>The effect of a fault on the processes involved.</summary>
-public enum FaultEffect
+internal enum FaultEffect
 {
     /// <summary>Instantaneous: connections were broken.</summary>
     Strikes,
@@ -22,7 +22,7 @@ public enum FaultEffect
 /// <param name="Text">A short description.</param>
 /// <param name="Effect">The effect on the processes involved.</param>
 /// <param name="Processes">The names of the processes involved.</param>
-public sealed record FaultRecord(
+internal sealed record FaultRecord(
     long Seq, TimeSpan At, string Text, FaultEffect Effect, IReadOnlyList<string> Processes)
 {
     /// <summary>The fault that this record ends; null when it does not end one.</summary>

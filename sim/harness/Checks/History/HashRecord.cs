@@ -6,7 +6,7 @@ namespace Vigil.Sim.Harness.Checks.History;
 /// <param name="Compacted">The compacted revision at that time; 0 when nothing was compacted.</param>
 /// <param name="Revision">The last revision that the hash covers.</param>
 /// <param name="Hash">The hash.</param>
-public sealed record HashRecord(string Member, long Requested, long Compacted, long Revision, uint Hash)
+internal sealed record HashRecord(string Member, long Requested, long Compacted, long Revision, uint Hash)
 {
     /// <summary>Whether a client requested it; otherwise it was read at the end of the execution.</summary>
     public bool IsOfClient { get; init; }

@@ -11,7 +11,7 @@ namespace Vigil.Sim.Harness.Checks.History;
 /// <param name="serverDrift">
 /// How fast the server's clock, which measures leases, runs, in parts per thousand above real time.
 /// </param>
-public sealed class HistoryRecorder(TimeProvider time, int serverDrift = 0)
+internal sealed class HistoryRecorder(TimeProvider time, int serverDrift = 0)
 {
     private readonly List<Operation> _operations = [];
     private readonly List<WatchRecord> _watches = [];

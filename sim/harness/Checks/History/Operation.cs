@@ -3,7 +3,7 @@ using Vigil.Model;
 namespace Vigil.Sim.Harness.Checks.History;
 
 /// <summary>One call of a client, from invocation to response.</summary>
-public sealed class Operation
+internal sealed class Operation
 {
     /// <summary>The caller of the store's own operations: ending expired leases.</summary>
     public const int TheStore = -1;

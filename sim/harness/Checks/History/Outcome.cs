@@ -3,7 +3,7 @@ using Vigil.Model;
 namespace Vigil.Sim.Harness.Checks.History;
 
 /// <summary>The outcome of an operation, as its client knows it. The default is <see cref="Unknown"/>.</summary>
-public readonly record struct Outcome
+internal readonly record struct Outcome
 {
     private Outcome(Response response) => Response = response;
 

@@ -10,7 +10,7 @@ namespace Vigil.Sim.Harness.Checks.History;
 /// <param name="IsNewest">True when it only contains the most recently changed pair.</param>
 /// <param name="Kvs">The delivered pairs.</param>
 /// <param name="IsHidden">True when the pairs are missing because the user had filtered out puts.</param>
-public sealed record SnapshotRecord(
+internal sealed record SnapshotRecord(
     int Watch,
     long Seq,
     long Revision,

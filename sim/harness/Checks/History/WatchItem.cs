@@ -7,7 +7,7 @@ namespace Vigil.Sim.Harness.Checks.History;
 /// </summary>
 /// <param name="Seq">The sequence number in the history.</param>
 /// <param name="At">The virtual time.</param>
-public abstract record WatchItem(long Seq, TimeSpan At);
+internal abstract record WatchItem(long Seq, TimeSpan At);
 
 /// <summary>The watch was created.</summary>
 /// <param name="Seq">The sequence number in the history.</param>
@@ -15,21 +15,21 @@ public abstract record WatchItem(long Seq, TimeSpan At);
 /// <param name="HeaderRevision">
 /// The store's revision at that time; a watch without a start revision delivers what comes after it.
 /// </param>
-public sealed record WatchCreated(long Seq, TimeSpan At, long HeaderRevision) : WatchItem(Seq, At);
+internal sealed record WatchCreated(long Seq, TimeSpan At, long HeaderRevision) : WatchItem(Seq, At);
 
 /// <summary>One response with events.</summary>
 /// <param name="Seq">The sequence number in the history.</param>
 /// <param name="At">The virtual time.</param>
 /// <param name="HeaderRevision">The revision in the response header; at least that of the last event.</param>
 /// <param name="Events">The events, at least one, with fragments reassembled.</param>
-public sealed record WatchEvents(long Seq, TimeSpan At, long HeaderRevision, IReadOnlyList<WatchEvent> Events)
+internal sealed record WatchEvents(long Seq, TimeSpan At, long HeaderRevision, IReadOnlyList<WatchEvent> Events)
     : WatchItem(Seq, At);
 
 /// <summary>A progress notification.</summary>
 /// <param name="Seq">The sequence number in the history.</param>
 /// <param name="At">The virtual time.</param>
 /// <param name="HeaderRevision">Everything up to and including this revision was delivered.</param>
-public sealed record WatchProgress(long Seq, TimeSpan At, long HeaderRevision) : WatchItem(Seq, At)
+internal sealed record WatchProgress(long Seq, TimeSpan At, long HeaderRevision) : WatchItem(Seq, At)
 {
     /// <summary>True when the client had requested it.</summary>
     public bool IsAnswer { get; init; }
@@ -41,20 +41,20 @@ public sealed record WatchProgress(long Seq, TimeSpan At, long HeaderRevision) :
 /// <param name="CompactRevision">
 /// The compacted revision, which is the first one that a new watch can start from.
 /// </param>
-public sealed record WatchCompacted(long Seq, TimeSpan At, long CompactRevision) : WatchItem(Seq, At);
+internal sealed record WatchCompacted(long Seq, TimeSpan At, long CompactRevision) : WatchItem(Seq, At);
 
 /// <summary>The server refused or canceled the watch for another reason.</summary>
 /// <param name="Seq">The sequence number in the history.</param>
 /// <param name="At">The virtual time.</param>
 /// <param name="Reason">The server's message; may be empty.</param>
-public sealed record WatchCanceled(long Seq, TimeSpan At, string Reason) : WatchItem(Seq, At);
+internal sealed record WatchCanceled(long Seq, TimeSpan At, string Reason) : WatchItem(Seq, At);
 
 /// <summary>The user stopped the watch.</summary>
 /// <param name="Seq">The sequence number in the history.</param>
 /// <param name="At">The virtual time.</param>
-public sealed record WatchClosed(long Seq, TimeSpan At) : WatchItem(Seq, At);
+internal sealed record WatchClosed(long Seq, TimeSpan At) : WatchItem(Seq, At);
 
 /// <summary>The client lost the stream and resumed on a new one, which its user does not notice.</summary>
 /// <param name="Seq">The sequence number in the history.</param>
 /// <param name="At">The virtual time.</param>
-public sealed record WatchReconnected(long Seq, TimeSpan At) : WatchItem(Seq, At);
+internal sealed record WatchReconnected(long Seq, TimeSpan At) : WatchItem(Seq, At);

@@ -3,7 +3,7 @@ using Vigil.Model;
 namespace Vigil.Sim.Harness.Checks.History;
 
 /// <summary>One logical watch: everything it delivered to its user, across all its streams.</summary>
-public sealed class WatchRecord
+internal sealed class WatchRecord
 {
     private readonly List<WatchItem> _items = [];
 

@@ -4,7 +4,7 @@ namespace Vigil.Sim.Harness.Checks.Oracle;
 
 /// <summary>Judges a client history by the laws of a store with watches. It has no access to the server.</summary>
 /// <param name="options">How strictly and how long to check; null for the defaults.</param>
-public sealed class HistoryOracle(OracleOptions? options = null)
+internal sealed class HistoryOracle(OracleOptions? options = null)
 {
     private readonly OracleOptions _options = options ?? new OracleOptions();
 

@@ -3,7 +3,7 @@ namespace Vigil.Sim.Harness.Checks.Oracle;
 /// <summary>
 /// A guarantee of the system, identified by name. There is one instance per law; compare by reference.
 /// </summary>
-public sealed class Law
+internal sealed class Law
 {
     private Law(string name, string guarantee)
     {

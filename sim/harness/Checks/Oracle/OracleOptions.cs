@@ -1,7 +1,7 @@
 namespace Vigil.Sim.Harness.Checks.Oracle;
 
 /// <summary>How strictly and how long the oracle checks.</summary>
-public sealed record OracleOptions
+internal sealed record OracleOptions
 {
     /// <summary>
     /// True when a single member serves everything, so that a watch never observes a state older than an acknowledged

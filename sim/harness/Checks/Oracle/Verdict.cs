@@ -11,7 +11,7 @@ namespace Vigil.Sim.Harness.Checks.Oracle;
 /// <param name="AppliedUnknownWrites">How many of those created a revision in the order found.</param>
 /// <param name="SearchSteps">The number of model steps spent on guesses that were backtracked.</param>
 /// <param name="Events">The number of watch events that were checked.</param>
-public sealed record Verdict(
+internal sealed record Verdict(
     IReadOnlyList<Violation> Violations,
     bool IsUndecided,
     long LastRevision,

@@ -3,7 +3,7 @@ namespace Vigil.Sim.Harness.Checks.Oracle;
 /// <summary>A violation of a law, with the details that reports highlight.</summary>
 /// <param name="Law">The violated law.</param>
 /// <param name="Message">What happened instead, in one or two sentences.</param>
-public sealed record Violation(Law Law, string Message)
+internal sealed record Violation(Law Law, string Message)
 {
     /// <summary>The IDs of the operations involved; may be empty.</summary>
     public IReadOnlyList<int> Operations { get; init; } = [];

@@ -5,7 +5,7 @@ namespace Vigil.Sim.Harness.Workloads.Faults;
 /// Messages are never dropped or duplicated individually, because a TCP stream either delivers them in order or
 /// breaks. To its user, packet loss shows as a slow or blocked link or a broken connection.
 /// </remarks>
-public enum FaultKind
+internal enum FaultKind
 {
     /// <summary>A client's connection breaks at both ends at once.</summary>
     [Fault(FaultScope.Server, FaultImpact.Loss)]

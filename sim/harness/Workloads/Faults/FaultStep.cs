@@ -5,7 +5,7 @@ namespace Vigil.Sim.Harness.Workloads.Faults;
 /// <summary>A place in an execution: a step of a task, a stream or a timer.</summary>
 /// <param name="Work">The kind of work: a hash of the name with which it was started, from 0 to 62.</param>
 /// <param name="Step">The number of steps that work of this kind has taken before, in all processes.</param>
-public sealed record Point(int Work, int Step);
+internal sealed record Point(int Work, int Step);
 
 /// <summary>
 /// One fault. It starts at its point, if it has one; otherwise when the previous one is over, unless that one overlaps.
@@ -20,7 +20,7 @@ public sealed record Point(int Work, int Step);
 /// Its duration in milliseconds of virtual time, if it has one; for a clock jump, the distance, negative for
 /// backward.
 /// </param>
-public sealed record FaultStep(
+internal sealed record FaultStep(
     [property: JsonConverter(typeof(FaultKindConverter))] FaultKind Kind, int Client, int After, int LastsMs)
 {
     /// <summary>Used in place of a client index: the server.</summary>

@@ -1,7 +1,7 @@
 namespace Vigil.Sim.Harness.Workloads.Faults;
 
 /// <summary>How a healed cluster loses one member, while the others must continue to serve.</summary>
-public enum MemberLoss
+internal enum MemberLoss
 {
     /// <summary>No member is lost.</summary>
     None,

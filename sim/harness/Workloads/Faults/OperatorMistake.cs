@@ -1,7 +1,7 @@
 namespace Vigil.Sim.Harness.Workloads.Faults;
 
 /// <summary>A membership change that an operator requests at the wrong time: while a member is lost.</summary>
-public enum OperatorMistake
+internal enum OperatorMistake
 {
     /// <summary>No change is requested.</summary>
     None,
