@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Change = Vigil.Core.RevisionIndex.Change;
+using KeyChange = Vigil.Core.RevisionIndex.KeyChange;
 
 namespace Vigil.Core;
 
@@ -13,14 +13,14 @@ internal sealed class WriteChanges(KeyTable table)
     /// <summary>The number of changes for which the lists keep their memory between writes.</summary>
     private const int KeptCapacity = 1024;
 
-    private readonly List<Change> _keys = [];
+    private readonly List<KeyChange> _keys = [];
     private readonly List<Event> _puts = [];
     private long _revision;
 
     public int Length => _keys.Count;
 
     /// <summary>The changed keys, in the order of their sub-revisions.</summary>
-    public ReadOnlySpan<Change> Keys => CollectionsMarshal.AsSpan(_keys);
+    public ReadOnlySpan<KeyChange> Keys => CollectionsMarshal.AsSpan(_keys);
 
     /// <summary>Makes room for further changes, so that a large delete needs no spare capacity.</summary>
     public void Expect(int count) => _keys.EnsureCapacity(_keys.Count + count);
@@ -33,7 +33,7 @@ internal sealed class WriteChanges(KeyTable table)
             _puts.Add(new Event(kv, prevKv: null, _keys.Count));
         }
 
-        _keys.Add(new Change(index.Id, _keys.Count));
+        _keys.Add(new KeyChange(index.Id, _keys.Count));
     }
 
     public void Clear()

@@ -20,7 +20,7 @@ internal sealed class RevisionIndex(long first, StoreScale scale, MemoryTally me
     private long _chunksFirst = first;
 
     /// <summary>Consecutive staged changes of one revision. Adding them together saves allocations.</summary>
-    private readonly List<Change> _run = [];
+    private readonly List<KeyChange> _run = [];
     private long _runRevision;
 
     /// <summary>The first revision in the index, inclusive.</summary>
@@ -30,7 +30,7 @@ internal sealed class RevisionIndex(long first, StoreScale scale, MemoryTally me
     public long Next { get; private set; } = first;
 
     /// <summary>The changes of a revision in the order of their sub-revisions.</summary>
-    public ReadOnlySpan<Change> this[long revision]
+    public ReadOnlySpan<KeyChange> this[long revision]
     {
         get
         {
@@ -40,7 +40,7 @@ internal sealed class RevisionIndex(long first, StoreScale scale, MemoryTally me
     }
 
     /// <summary>Appends the next revision, with a copy of its changes.</summary>
-    public void Append(ReadOnlySpan<Change> changes)
+    public void Append(ReadOnlySpan<KeyChange> changes)
     {
         Invariant.Holds(!changes.IsEmpty, "A revision without changes was appended.");
         ChunkOf(Next, out var slot).Changes.Append(slot, changes);
@@ -49,7 +49,7 @@ internal sealed class RevisionIndex(long first, StoreScale scale, MemoryTally me
 
     /// <summary>Adds a change to a revision that is not appended yet. Changes can be staged in any order.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public void Stage(long revision, Change change)
+    public void Stage(long revision, KeyChange change)
     {
         if (revision != _runRevision || _run.Count == scale.HistoryChunk)
         {
@@ -135,11 +135,11 @@ internal sealed class RevisionIndex(long first, StoreScale scale, MemoryTally me
     /// The key in the <see cref="KeyTable"/>. After the revision is compacted, the ID may be free or name another key.
     /// </param>
     /// <param name="Sub">See <see cref="Revision.Sub"/>.</param>
-    internal readonly record struct Change(int KeyId, int Sub);
+    internal readonly record struct KeyChange(int KeyId, int Sub);
 
     private sealed class Chunk(StoreScale scale, MemoryTally memory)
     {
-        public PackedLists<Change> Changes { get; } =
+        public PackedLists<KeyChange> Changes { get; } =
             new(scale.HistoryChunk, scale.PackedBytes, expectedItems: scale.HistoryChunk, memory);
 
         /// <summary>The number of changes up to each revision, including the changes that were removed.</summary>

@@ -1,5 +1,5 @@
 using Vigil.Seams;
-using Change = Vigil.Core.RevisionIndex.Change;
+using KeyChange = Vigil.Core.RevisionIndex.KeyChange;
 
 namespace Vigil.Core;
 
@@ -147,7 +147,7 @@ internal sealed class RangeReader(Keyspace keyspace, OpCounts counts)
     }
 
     /// <summary>The number of keys of a range that changes have created, less those that they have deleted.</summary>
-    private int CountCreated(long revision, ReadOnlySpan<Change> changes, KeyRange range)
+    private int CountCreated(long revision, ReadOnlySpan<KeyChange> changes, KeyRange range)
     {
         var created = 0;
         foreach (var (keyId, sub) in changes)

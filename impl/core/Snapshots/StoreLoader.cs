@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using Change = Vigil.Core.RevisionIndex.Change;
+using KeyChange = Vigil.Core.RevisionIndex.KeyChange;
 
 namespace Vigil.Core;
 
@@ -43,7 +43,7 @@ internal static class StoreLoader
         {
             while (segment.TryRead(out var entry))
             {
-                var change = new Change(loader.Add(entry), entry.Version.Sub);
+                var change = new KeyChange(loader.Add(entry), entry.Version.Sub);
                 var revision = entry.Version.ModRevision;
                 lastRevision = Math.Max(lastRevision, revision);
                 keyspace.Count(entry);
