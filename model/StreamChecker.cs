@@ -174,7 +174,9 @@ internal sealed class StreamChecker(IStoreHistory store)
             TakeOwed(response);
         }
 
-        foreach (var watch in _known.Values)
+        // Progress just before a watch's start claims nothing about its history, even if that is compacted.
+        foreach (var watch in _known.Values.Where(
+            watch => !watch.Checker.StartsCompacted || response.Revision != watch.Checker.Start - 1))
         {
             watch.Checker = watch.Checker.Check(response, store);
         }

@@ -75,6 +75,20 @@ public sealed class StreamCheckerTests : SampleStore
     }
 
     [Fact]
+    public void Progress_of_the_stream_may_precede_a_compacted_start_but_not_pass_it()
+    {
+        _stream.RequestProgress();
+        Store.Apply(Put("d", "4"));
+        Store.Apply(Put("d", "5"));
+        Compact(7);
+        _stream.Create(FromNow with { StartRevision = 6 });
+        _stream.RequestProgress();
+        _stream.Check(new Created(7));
+        _stream.Check(OfStream);
+        Violates(CompactionError, "instead of", () => _stream.Check(OfStream with { Revision = 7 }));
+    }
+
+    [Fact]
     public void Progress_of_the_stream_holds_for_every_watch()
     {
         Open(FromNow);
