@@ -6,10 +6,8 @@ using FsCheck;
 using Vigil.Model;
 using Vigil.Properties.Sequential;
 using Vigil.Properties.Support;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Tests.Support;
 using Xunit;
 

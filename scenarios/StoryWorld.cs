@@ -2,11 +2,9 @@ using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Client;
 using Vigil.Core;
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Clusters.Servers;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 
 namespace Vigil.Scenarios;
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Vigil.Bench.Programs;
 using Vigil.Sim.Control;
+using Vigil.Sim.RaceFinder;
 
 namespace Vigil.Bench.Coyote;
 

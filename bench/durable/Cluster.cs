@@ -6,7 +6,7 @@ using Grpc.Net.Client;
 using Vigil.Api;
 using Vigil.Client;
 using Vigil.Client.Hosting;
-using Vigil.Sim.Audit.Servers;
+using Vigil.Sim.Audit;
 
 namespace Vigil.Bench.Durable;
 

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using Google.Protobuf;
 using Grpc.Net.Client;
 using Vigil.Api;
-using Vigil.Sim.Audit.Servers;
+using Vigil.Sim.Audit;
 
 namespace Vigil.Bench.Durable;
 

@@ -6,7 +6,7 @@ using CliWrap;
 using CliWrap.Buffered;
 using Google.Protobuf;
 using Vigil.Api;
-using Vigil.Sim.Audit.Servers;
+using Vigil.Sim.Audit;
 
 namespace Vigil.Bench.Durable;
 

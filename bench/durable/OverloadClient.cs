@@ -5,7 +5,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Vigil.Api;
-using Vigil.Sim.Audit.Servers;
+using Vigil.Sim.Audit;
 
 namespace Vigil.Bench.Durable;
 

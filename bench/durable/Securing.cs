@@ -1,5 +1,5 @@
 using System.Globalization;
-using Vigil.Sim.Audit.Servers;
+using Vigil.Sim.Audit;
 
 namespace Vigil.Bench.Durable;
 

@@ -3,7 +3,7 @@ using System.Globalization;
 using Grpc.Core;
 using Vigil.Client;
 using Vigil.Client.Hosting;
-using Vigil.Sim.Audit.Servers;
+using Vigil.Sim.Audit;
 
 namespace Vigil.Bench.Durable;
 

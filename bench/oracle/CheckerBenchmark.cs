@@ -1,5 +1,5 @@
 using System.Globalization;
-using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness;
 
 namespace Vigil.Bench;
 

@@ -1,6 +1,6 @@
 using Vigil.Model;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Checks.History;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 
 namespace Vigil.Bench;
 

@@ -1,6 +1,5 @@
 using Vigil.Core;
-using Vigil.Server.Memory;
-using Vigil.Server.Upkeep;
+using Vigil.Replica;
 using Vigil.Storage;
 
 namespace Vigil.Embedded;

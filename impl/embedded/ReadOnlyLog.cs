@@ -1,7 +1,6 @@
 using Vigil.Raft;
+using Vigil.Replica;
 using Vigil.Seams;
-using Vigil.Server;
-using Vigil.Server.Node.Machine;
 using Vigil.Storage;
 
 namespace Vigil.Embedded;

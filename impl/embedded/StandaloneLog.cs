@@ -1,9 +1,6 @@
 using Grpc.Core;
+using Vigil.Replica;
 using Vigil.Seams;
-using Vigil.Server;
-using Vigil.Server.Node.Machine;
-using Vigil.Server.Node.Members;
-using Vigil.Server.Node.Peers;
 using Vigil.Storage;
 
 namespace Vigil.Embedded;

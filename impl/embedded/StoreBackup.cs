@@ -1,7 +1,7 @@
 using Vigil.Core;
 using Vigil.Raft;
+using Vigil.Replica;
 using Vigil.Seams;
-using Vigil.Server;
 using Vigil.Storage;
 
 namespace Vigil.Embedded;

@@ -1,11 +1,10 @@
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Core;
+using Vigil.Replica;
 using Vigil.Seams;
 using Vigil.Seams.Hosting;
 using Vigil.Server;
-using Vigil.Server.Auth;
-using Vigil.Server.Memory;
 using Vigil.Storage;
 
 namespace Vigil.Embedded;
@@ -14,7 +13,7 @@ namespace Vigil.Embedded;
 internal sealed class StoreEngine : IAsyncDisposable
 {
     private readonly string _name;
-    private readonly Replica _replica;
+    private readonly ReplicaAssembly _replica;
     private readonly AutoCompactor? _memoryCompactor;
     private readonly StoreUpkeep _upkeep;
     private readonly CancellationTokenSource _closed = new();
@@ -44,7 +43,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         var scale = FitScale(options.Limits.Scale, log?.Storage.Space, seams.Memory.Plan);
         Store = new WatchableStore(
             seams.Memory.Plan.LimitWatches(options.Limits) with { TxnOpsMax = int.MaxValue, Scale = scale });
-        _replica = new Replica(
+        _replica = new ReplicaAssembly(
             seams,
             new ServerIdentity(ids.ClusterId, ids.MemberId),
             Store,

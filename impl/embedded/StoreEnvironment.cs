@@ -1,6 +1,5 @@
+using Vigil.Replica;
 using Vigil.Seams;
-using Vigil.Server.Memory;
-using Vigil.Server.Node;
 using Vigil.Storage;
 
 namespace Vigil.Embedded;

@@ -1,7 +1,5 @@
 using Vigil.Core;
-using Vigil.Server;
-using Vigil.Server.Memory;
-using Vigil.Server.Upkeep;
+using Vigil.Replica;
 
 namespace Vigil.Embedded;
 
@@ -12,7 +10,7 @@ internal sealed class StoreUpkeep
     private const string Remedy = "Reads, deletes and compaction still work. Delete keys, and call CompactAsync to"
         + " discard history. To limit history, set RetainRevisions or RetainFor.";
 
-    private readonly Replica _replica;
+    private readonly ReplicaAssembly _replica;
 
     /// <summary>Null for a store in memory.</summary>
     private readonly DiskCapacity? _disk;
@@ -28,7 +26,7 @@ internal sealed class StoreUpkeep
     /// <summary>The attempt to make room that all waiting writes share; null if none is running.</summary>
     private Task? _makingRoom;
 
-    public StoreUpkeep(Replica replica, VigilStoreOptions options, long stepBytes)
+    public StoreUpkeep(ReplicaAssembly replica, VigilStoreOptions options, long stepBytes)
     {
         (_replica, _stepBytes) = (replica, stepBytes);
         _disk = Member.Space.Disk is { } disk ? new DiskCapacity(Member.Store, disk) : null;

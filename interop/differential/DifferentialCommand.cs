@@ -1,4 +1,4 @@
-using Vigil.Sim.Audit.Servers;
+using Vigil.Sim.Audit;
 using Vigil.Tests.Support;
 
 namespace Vigil.Interop.Differential;

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Vigil.Sim.Audit.Servers;
+using Vigil.Sim.Audit;
 
 namespace Vigil.Interop.DotnetEtcd;
 

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Grpc.Net.Client;
-using Vigil.Sim.Audit.Servers;
+using Vigil.Sim.Audit;
 using Vigil.Tests.Support;
 
 namespace Vigil.Interop.Fuzz;

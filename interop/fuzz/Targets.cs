@@ -1,6 +1,6 @@
 using Google.Protobuf;
 using Grpc.Core;
-using Vigil.Sim.Audit.Servers;
+using Vigil.Sim.Audit;
 
 namespace Vigil.Interop.Fuzz;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Diagnostics;
 using System.Globalization;
-using Vigil.Sim.Audit.Servers;
+using Vigil.Sim.Audit;
 
 namespace Vigil.Interop.Heap;
 

@@ -3,7 +3,7 @@ using Vigil.Api;
 using Vigil.Client;
 using Vigil.Client.Hosting;
 using Vigil.Embedded;
-using Vigil.Sim.Audit.Servers;
+using Vigil.Sim.Audit;
 
 namespace Vigil.Interop.Heap;
 

@@ -1,6 +1,5 @@
 using Vigil.Properties.Support;
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Harness.Suites.Recipes;
+using Vigil.Sim.Suites;
 using Vigil.Sim.Testing;
 using Xunit;
 

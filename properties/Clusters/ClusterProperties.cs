@@ -1,10 +1,9 @@
 using FsCheck;
 using FsCheck.Fluent;
 using Vigil.Properties.Support;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Suites;
 using Vigil.Tests.Support;
 using Xunit;
 using Xunit.Abstractions;

@@ -1,8 +1,7 @@
 using FsCheck;
 using FsCheck.Fluent;
 using Vigil.Properties.Support;
-using Vigil.Sim.Harness.Workloads;
-using Vigil.Sim.Harness.Workloads.Faults;
+using Vigil.Sim.Harness;
 
 namespace Vigil.Properties.Clusters;
 

@@ -1,9 +1,8 @@
 using Vigil.Properties.Support;
-using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Harness.Workloads;
-using Vigil.Sim.Harness.Workloads.Faults;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 using Xunit;
 
 namespace Vigil.Properties.Clusters;

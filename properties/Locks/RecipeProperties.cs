@@ -1,9 +1,8 @@
 using Vigil.Api;
 using Vigil.Properties.Support;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Clusters;
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Harness.Suites.Recipes;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Suites;
 using Vigil.Sim.Testing;
 using Xunit;
 

@@ -1,8 +1,7 @@
 using Vigil.Properties.Support;
-using Vigil.Sim.Harness.ModelChecking;
-using Vigil.Sim.Harness.ModelChecking.Watches;
-using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.ModelChecker;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 using Xunit;
 using Xunit.Abstractions;
 

@@ -1,8 +1,7 @@
 using Vigil.Properties.Support;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Harness.Suites.Raft;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Suites;
 using Xunit;
 using Xunit.Abstractions;
 

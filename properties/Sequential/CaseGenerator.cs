@@ -1,7 +1,7 @@
 using Vigil.Client;
 using Vigil.Core;
 using Vigil.Properties.Sequential.Targets;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 
 namespace Vigil.Properties.Sequential;
 

@@ -1,6 +1,6 @@
 using System.Numerics;
 using Vigil.Model;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 
 namespace Vigil.Properties.Sequential;
 

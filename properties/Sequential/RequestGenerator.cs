@@ -1,5 +1,5 @@
 using Vigil.Model;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 
 namespace Vigil.Properties.Sequential;
 

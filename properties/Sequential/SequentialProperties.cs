@@ -5,7 +5,7 @@ using Vigil.Core;
 using Vigil.Embedded;
 using Vigil.Properties.Store;
 using Vigil.Properties.Support;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 using Vigil.Tests.Support;
 
 namespace Vigil.Properties.Sequential;

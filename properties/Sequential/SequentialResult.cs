@@ -1,9 +1,8 @@
 using Vigil.Core;
 using Vigil.Properties.Sequential.Targets;
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Testing;
+using Vigil.Sim.Harness;
 using Vigil.Tests.Support;
 
 namespace Vigil.Properties.Sequential;

@@ -1,6 +1,6 @@
 using Vigil.Model;
 using Vigil.Properties.Sequential.Targets;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 
 namespace Vigil.Properties.Sequential;
 

@@ -1,11 +1,9 @@
 using System.Diagnostics;
 using Vigil.Model;
 using Vigil.Properties.Sequential.Targets;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Clusters.Invariants;
-using Vigil.Sim.Harness.Suites.Targets;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Suites;
 
 namespace Vigil.Properties.Sequential;
 

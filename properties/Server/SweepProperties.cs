@@ -1,7 +1,7 @@
 using Vigil.Properties.Support;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Suites;
 using Xunit;
 using Xunit.Abstractions;
 

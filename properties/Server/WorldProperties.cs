@@ -1,9 +1,7 @@
 using Vigil.Server.Hosting.Gateway;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Clusters;
-using Vigil.Sim.Harness.Suites.Auth;
-using Vigil.Sim.Harness.Suites.Services;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Suites;
 using Vigil.Sim.Testing;
 using Vigil.Tests.Support;
 using Xunit;

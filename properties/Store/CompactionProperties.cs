@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using FsCheck;
 using FsCheck.Fluent;
 using Vigil.Core;
-using Vigil.Sim.Harness.Suites.Targets;
+using Vigil.Sim.Suites;
 using Vigil.Tests.Support;
 using Xunit;
 using M = Vigil.Model;

@@ -1,5 +1,5 @@
 using Vigil.Properties.Support;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Suites;
 using Xunit;
 
 namespace Vigil.Properties.Store;

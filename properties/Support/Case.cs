@@ -1,11 +1,10 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Search;
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 using Vigil.Tests.Support;
 
 namespace Vigil.Properties.Support;

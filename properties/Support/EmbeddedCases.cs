@@ -1,8 +1,6 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Vigil.Sim.Harness.Clusters.Embedded;
-using Vigil.Sim.Harness.Workloads;
-using Vigil.Sim.Harness.Workloads.Faults;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Strategies;
 
 namespace Vigil.Properties.Support;

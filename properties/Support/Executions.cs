@@ -1,16 +1,11 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Clusters;
-using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Harness.Reports.Explain;
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Testing;
-using Vigil.Sim.Testing.Explain;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 using Vigil.Tests.Support;
-using static Vigil.Sim.Testing.FailureSections;
+using static Vigil.Sim.Engine.FailureSections;
 
 namespace Vigil.Properties.Support;
 

@@ -1,11 +1,9 @@
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Harness.Search;
-using Vigil.Sim.Harness.Search.Sweeps;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 using Vigil.Sim.Testing;
-using Vigil.Sim.Testing.Hosting;
 using Vigil.Tests.Support;
 using Xunit;
 using Xunit.Abstractions;

@@ -1,5 +1,5 @@
 using Vigil.Sim.FsCheck;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 
 namespace Vigil.Properties.Support;
 

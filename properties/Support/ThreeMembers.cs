@@ -1,8 +1,6 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Workloads;
-using Vigil.Sim.Harness.Workloads.Faults;
+using Vigil.Sim.Harness;
 
 namespace Vigil.Properties.Support;
 

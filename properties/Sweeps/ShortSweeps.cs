@@ -1,6 +1,6 @@
 using Vigil.Properties.Support;
-using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Suites;
 using Xunit;
 
 namespace Vigil.Properties.Sweeps;

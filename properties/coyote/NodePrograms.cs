@@ -1,5 +1,5 @@
 using Microsoft.Coyote.Runtime;
-using Vigil.Server.Node.Waiting;
+using Vigil.Replica;
 
 namespace Vigil.Properties.Coyote;
 

@@ -1,6 +1,5 @@
 using Vigil.Core;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Harness;
 using static Vigil.Properties.Coyote.RecordedStore;
 using M = Vigil.Model;
 

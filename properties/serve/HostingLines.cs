@@ -1,6 +1,7 @@
 using System.Globalization;
 using Vigil.Sim.Control;
-using Vigil.Sim.Harness.Instrumentation;
+using Vigil.Sim.Harness;
+using Vigil.Sim.RaceFinder;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Properties.Serve;

@@ -1,7 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using Vigil.Client;
 using Vigil.Client.Hosting;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 using Vigil.Tests.Support;
 
 namespace Vigil.Properties.Serve;

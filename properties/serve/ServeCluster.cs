@@ -1,7 +1,6 @@
 using Vigil.Api;
 using Vigil.Client;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Properties.Serve;

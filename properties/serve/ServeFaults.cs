@@ -1,8 +1,6 @@
 using Vigil.Cli;
-using Vigil.Sim.Engine.Disk;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Workloads.Faults;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Properties.Serve;

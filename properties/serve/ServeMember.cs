@@ -2,7 +2,8 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Cli;
 using Vigil.Client;
-using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Properties.Serve;

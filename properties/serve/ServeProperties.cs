@@ -1,5 +1,5 @@
 using Vigil.Sim.Control;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 using Vigil.Simulation.Xunit;
 using Xunit;

@@ -6,7 +6,6 @@ using Vigil.Client.Merging;
 using Vigil.Core;
 using Vigil.Embedded;
 using Vigil.Server;
-using Vigil.Sim.Control.Races;
 using Vigil.Tests.Support;
 
 namespace Vigil.Properties.Threads;

@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
-using Vigil.Sim.Audit.Servers;
+using Vigil.Sim.Audit;
 using Xunit;
 
 namespace Vigil.Scenarios.Cluster;

@@ -1,6 +1,6 @@
 using Vigil.Client;
 using Vigil.Client.Hosting;
-using Vigil.Sim.Audit.Servers;
+using Vigil.Sim.Audit;
 using Vigil.Tests.Support;
 
 namespace Vigil.Scenarios.Cluster;

@@ -1,9 +1,5 @@
 using Vigil.Model;
-using Vigil.Sim.Audit.Rounds;
-using Vigil.Sim.Audit.Stories;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 
 namespace Vigil.Sim.Audit;
 

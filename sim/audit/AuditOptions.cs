@@ -1,5 +1,3 @@
-using Vigil.Sim.Audit.Stories;
-
 namespace Vigil.Sim.Audit;
 
 /// <summary>The scope and limits of an audit.</summary>

@@ -1,7 +1,4 @@
-using Vigil.Sim.Audit.Files;
-using Vigil.Sim.Audit.Rounds;
-using Vigil.Sim.Audit.Stories;
-using Vigil.Sim.Harness.Checks.History;
+using Vigil.Sim.Harness;
 
 namespace Vigil.Sim.Audit;
 

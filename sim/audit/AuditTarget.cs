@@ -1,7 +1,3 @@
-using Vigil.Sim.Audit.Rounds;
-using Vigil.Sim.Audit.Servers;
-using Vigil.Sim.Audit.Stories;
-
 namespace Vigil.Sim.Audit;
 
 /// <summary>

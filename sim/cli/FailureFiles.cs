@@ -1,6 +1,6 @@
 using System.Globalization;
-using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Testing.Hosting;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Sweeps;
 
 namespace Vigil.Sim.Cli;
 

@@ -1,4 +1,4 @@
-using Vigil.Sim.Testing.Explain;
+using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.Cli;
 

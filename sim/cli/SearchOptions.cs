@@ -1,8 +1,7 @@
 using System.CommandLine;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Strategies;
-using Vigil.Sim.Testing.Hosting;
+using Vigil.Sim.Sweeps;
 
 namespace Vigil.Sim.Cli;
 

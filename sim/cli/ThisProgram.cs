@@ -1,5 +1,5 @@
 using Vigil.Seams.Hosting;
-using Vigil.Sim.Testing;
+using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.Cli;
 

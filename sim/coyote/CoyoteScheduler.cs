@@ -4,8 +4,8 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using Microsoft.Coyote;
 using Microsoft.Coyote.Runtime;
-using Microsoft.Coyote.SystematicTesting;
 using Vigil.Sim.Strategies;
+using TestReport = Microsoft.Coyote.SystematicTesting.TestReport;
 
 namespace Vigil.Sim.Coyote;
 

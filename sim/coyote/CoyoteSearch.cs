@@ -1,7 +1,7 @@
 using Microsoft.Coyote;
-using Microsoft.Coyote.SystematicTesting;
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Strategies;
+using TestReport = Microsoft.Coyote.SystematicTesting.TestReport;
 
 namespace Vigil.Sim.Coyote;
 

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing;
 

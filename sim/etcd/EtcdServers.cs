@@ -2,10 +2,8 @@ using Grpc.Core;
 using Vigil.Core;
 using Vigil.Seams;
 using Vigil.Server;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Harness.Clusters.Clients;
-using Vigil.Sim.Harness.Clusters.Servers;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 using AlarmAction = Vigil.Api.AlarmRequest.Types.AlarmAction;
 
@@ -66,7 +64,7 @@ internal sealed class EtcdServers(SimWorld world, SimCluster host, StoreHistory 
         var cluster = SimCluster.Start(world, options, plan => plan with
         {
             Store = WithBatches(members == 1 ? new StoreOptions() : plan.Store),
-            Node = plan.Node with { MaxProposals = new Server.Node.NodeOptions().MaxProposals },
+            Node = plan.Node with { MaxProposals = new Replica.NodeOptions().MaxProposals },
             Limits = Limits,
             HasUsers = true,
             Auth = auth,

@@ -1,5 +1,5 @@
 using Vigil.Model;
-using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Etcd;

@@ -1,9 +1,7 @@
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters;
-using Vigil.Sim.Harness.ModelChecking.Hashing;
-using Vigil.Sim.Testing.Hosting;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.ModelChecking;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>Numbers the states of an actor, and caches its steps. The initial state has the number 0.</summary>
 /// <remarks>

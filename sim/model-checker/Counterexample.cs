@@ -1,6 +1,6 @@
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.ModelChecking;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>A path to a violation.</summary>
 /// <param name="Violation">The violation.</param>

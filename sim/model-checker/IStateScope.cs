@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.ModelChecking;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>The bounds of a state search. The search takes all actions within the bounds in every order.</summary>
 internal interface IStateScope

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.ModelChecking;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>The situations that a scope can require, so that it doesn't pass merely because nothing happened.</summary>
 [Flags]

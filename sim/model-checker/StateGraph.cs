@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.ModelChecking;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>The parent and the fair transitions of each state, by the numbers of the states.</summary>
 internal sealed class StateGraph

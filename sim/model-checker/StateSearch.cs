@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
-using Vigil.Sim.Testing.Hosting;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.ModelChecking;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>Searches a state space breadth first, so that a counterexample is as short as possible.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.ModelChecking;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>The limits of a state search.</summary>
 internal sealed record StateSearchOptions

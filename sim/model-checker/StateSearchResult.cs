@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Vigil.Sim.Harness.ModelChecking;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>The result of a state search.</summary>
 /// <param name="States">The number of distinct states.</param>

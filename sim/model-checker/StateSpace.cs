@@ -1,6 +1,6 @@
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.ModelChecking;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>The states of a system, and the actions that lead from one state to the next. Not thread-safe.</summary>
 internal abstract class StateSpace

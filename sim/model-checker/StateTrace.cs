@@ -1,7 +1,6 @@
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Testing;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.ModelChecking;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>Describes the actions of a path, and their effects.</summary>
 internal sealed class StateTrace

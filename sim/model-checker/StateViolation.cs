@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
-using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.ModelChecking;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>A property that a state or a transition violates.</summary>
 /// <param name="Property">The name of the property.</param>

@@ -1,9 +1,7 @@
 using System.Globalization;
-using Vigil.Sim.Control.Races;
-using Vigil.Sim.Control.Workers;
-using static Vigil.Sim.Testing.FailureSections;
+using static Vigil.Sim.Engine.FailureSections;
 
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>The result of searching a test.</summary>
 /// <param name="Test">The name of the test.</param>
@@ -36,10 +34,10 @@ internal sealed record ControlledResult(string Test, int Executions, long Steps)
     /// <inheritdoc cref="Testing.SimulationResult.Incomplete"/>
     public string? FaultGap { get; init; }
 
-    /// <inheritdoc cref="Testing.FaultTally.Advice"/>
+    /// <inheritdoc cref="Engine.FaultTally.Advice"/>
     public IReadOnlyList<string> Advice { get; init; } = [];
 
-    /// <inheritdoc cref="Testing.SituationTally.Shortfall"/>
+    /// <inheritdoc cref="Engine.SituationTally.Shortfall"/>
     public string? Shortfall { get; init; }
 
     /// <summary>What the test did that the search does not control, such as watching files.</summary>

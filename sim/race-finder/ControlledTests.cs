@@ -1,11 +1,10 @@
 using System.Reflection;
-using Vigil.Sim.Control.Races;
-using Vigil.Sim.Control.Workers;
+using Vigil.Sim.Control;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Framework;
-using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>The unmodified tests of an assembly. Each is run under many schedules.</summary>
 /// <remarks>

@@ -1,9 +1,7 @@
-using Vigil.Sim.Control.Instrumentation;
-using Vigil.Sim.Control.Machines;
-using Vigil.Sim.Control.Races;
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Control;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>What an execution explores, besides the order of threads that wait.</summary>
 internal sealed record ExecutionPlan

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Reads a file that users edit, with one entry on each line and comments that start with #.</summary>
 internal static class ListFile

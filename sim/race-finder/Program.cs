@@ -1,18 +1,11 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text.Json;
-using Vigil.Sim.Control.Instrumentation;
-using Vigil.Sim.Control.Machines;
-using Vigil.Sim.Control.Races;
-using Vigil.Sim.Control.Runners;
-using Vigil.Sim.Control.Search;
-using Vigil.Sim.Control.Workers;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Framework;
 using Vigil.Sim.Testing;
-using Vigil.Sim.Testing.Hosting;
 
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// The process in which tests are searched: it runs in the controlled framework, reads requests, and answers them.
@@ -102,7 +95,7 @@ internal static class Program
         ?? throw new InvalidOperationException("The worker process received no request.");
 
     private static WorkerAnswer Answer(
-        WorkerRequest request, SimulationSchedule? schedule, Func<TestAssembly> load, Action<WorkerProgress> tell)
+        WorkerRequest request, SimulationSchedule? schedule, Func<LoadedTests> load, Action<WorkerProgress> tell)
     {
         if (request.Test.Length == 0)
         {
@@ -136,7 +129,7 @@ internal static class Program
     }
 
     /// <summary>Returns a function that loads the tests, with the instrumentation that a request needs.</summary>
-    private static Func<TestAssembly> Loader(WorkerRequest request, bool findsRaces)
+    private static Func<LoadedTests> Loader(WorkerRequest request, bool findsRaces)
     {
         var tellsAll = request.ExhaustiveMode != ExhaustiveMode.None;
         HashSet<string> named = findsRaces ? [.. TestLoadContext.ProjectsOf(request.Assembly), .. request.RacesIn] : [];
@@ -160,10 +153,10 @@ internal static class Program
         };
         var own = Path.GetFileNameWithoutExtension(request.Assembly);
         var lasting = request.ResetsStatics ? new TestLoadContext(request.Assembly, copies, IsInstrumented) : null;
-        TestAssembly? loaded = null;
+        LoadedTests? loaded = null;
         return request.ResetsStatics ? Load : () => loaded ??= Load();
 
-        TestAssembly Load()
+        LoadedTests Load()
         {
             var context = new TestLoadContext(request.Assembly, copies, IsInstrumented, lasting);
             if (request.Omission == Omission.LoadContext)
@@ -171,7 +164,7 @@ internal static class Program
                 context.UseDefaultContext();
             }
 
-            return new TestAssembly(context, request.Parameters);
+            return new LoadedTests(context, request.Parameters);
         }
 
         bool IsInstrumented(string name) => request.Omission == Omission.None && IsSearched(name);

@@ -1,4 +1,4 @@
-using Vigil.Sim.Control.Search;
+using Vigil.Sim.RaceFinder;
 using Vigil.Sim.Strategies;
 
 namespace Vigil.Sim.Control;

@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Vigil.Sim.RaceFinder;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Control;

@@ -1,6 +1,4 @@
-using Vigil.Sim.Control.Workers;
-
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Compares the executions of a test's seeds across separate processes.</summary>
 /// <param name="Test">The name of the test.</param>

@@ -1,6 +1,4 @@
-using Vigil.Sim.Control.Races;
-
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Describes the known differences between a simulated and an ordinary run that can fail a test.</summary>
 internal static class SimulationLimits

@@ -1,12 +1,10 @@
 using System.Collections.Concurrent;
-using Vigil.Sim.Control.Races;
-using Vigil.Sim.Control.Runners;
-using Vigil.Sim.Control.Workers;
+using Vigil.Sim.Control;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing;
-using Vigil.Sim.Testing.Hosting;
 
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>The end of a search that found no failure.</summary>
 /// <param name="IsSearched">False when the test could not be searched, and counts as skipped.</param>
@@ -82,7 +80,7 @@ internal sealed record TestSearch(ScheduleOptions Options)
     /// The options that the attributes of a method and its assembly name. They are the same in each package.
     /// </summary>
     private static ScheduleOptions OptionsOf(Type type, string method) => type.Assembly.GetCustomAttributesData()
-        .Concat(type.GetMember(method, TestAssembly.Any).SelectMany(static one => one.GetCustomAttributesData()))
+        .Concat(type.GetMember(method, LoadedTests.Any).SelectMany(static one => one.GetCustomAttributesData()))
         .Where(static one => one.AttributeType.Name == "SimulatedAttribute")
         .SelectMany(static one => one.NamedArguments)
         .Aggregate(new ScheduleOptions(), static (options, named) => (named.MemberName, named.TypedValue.Value) switch

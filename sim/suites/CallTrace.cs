@@ -1,9 +1,8 @@
 using System.Text.RegularExpressions;
 using Grpc.Core;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Testing;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Suites;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Condenses the events of a test into the lines of its printed trace.</summary>
 internal static partial class CallTrace

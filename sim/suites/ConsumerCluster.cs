@@ -1,10 +1,10 @@
 using System.Text;
 using Vigil.Core;
 using Vigil.Sim.Etcd;
-using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites;
+namespace Vigil.Sim.Suites;
 
 /// <summary>A <see cref="SimEtcd"/> whose members also have the settings, faults and invariants of a sweep.</summary>
 /// <param name="Etcd">Aims faults at the clients, and knows the expected contents.</param>

@@ -1,7 +1,7 @@
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Loops of a <see cref="TestSuite"/> from which shrinking can remove iterations.</summary>
 internal static class OperationLoops

@@ -1,10 +1,7 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Clusters;
-using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.Workloads;
-using Vigil.Sim.Harness.Workloads.Faults;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Suites;
+namespace Vigil.Sim.Suites;
 
 /// <summary>A scenario so small that all its executions can be explored.</summary>
 /// <param name="Name">Its name.</param>

@@ -1,12 +1,9 @@
 using System.ComponentModel;
 using System.Reflection;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Determinism;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Suites;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Everything that determines an execution and its verdict, except for the choices.</summary>
 /// <param name="Suite">The suite.</param>

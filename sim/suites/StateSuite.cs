@@ -1,14 +1,9 @@
 using System.Globalization;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.ModelChecking;
-using Vigil.Sim.Harness.ModelChecking.Hashing;
-using Vigil.Sim.Harness.ModelChecking.Watches;
-using Vigil.Sim.Harness.Suites.Raft;
-using Vigil.Sim.Harness.Suites.Raft.Exhaust;
-using Vigil.Sim.Testing;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
+using Vigil.Sim.ModelChecker;
 
-namespace Vigil.Sim.Harness.Suites;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Runs one path through a scope of the model checker. A counterexample is therefore saved, replayed and explained like

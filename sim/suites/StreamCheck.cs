@@ -1,7 +1,7 @@
-using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Checks a stream: its positions never go back, and at rest its last position is the model's.</summary>
 /// <param name="world">The world of the execution.</param>

@@ -1,7 +1,6 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Determinism;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Suites;
+namespace Vigil.Sim.Suites;
 
 /// <summary>A system under test with its input generator and its laws. <see cref="SuiteCatalog"/> lists all.</summary>
 /// <remarks>Searching, saving, shrinking, replaying and explaining need nothing else of a suite.</remarks>

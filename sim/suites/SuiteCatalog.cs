@@ -1,20 +1,8 @@
-using Vigil.Sim.Harness.Suites.Auth;
-using Vigil.Sim.Harness.Suites.Client;
-using Vigil.Sim.Harness.Suites.Embedded;
-using Vigil.Sim.Harness.Suites.LastingFaults;
-using Vigil.Sim.Harness.Suites.Overload;
-using Vigil.Sim.Harness.Suites.Procedures;
-using Vigil.Sim.Harness.Suites.Raft;
-using Vigil.Sim.Harness.Suites.Recipes;
-using Vigil.Sim.Harness.Suites.Requests;
-using Vigil.Sim.Harness.Suites.Services;
-using Vigil.Sim.Harness.Suites.Storage;
-using Vigil.Sim.Harness.Suites.Store;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
-using static Vigil.Sim.Harness.Suites.SuiteProperties;
+using static Vigil.Sim.Suites.SuiteProperties;
 
-namespace Vigil.Sim.Harness.Suites;
+namespace Vigil.Sim.Suites;
 
 /// <summary>All suites. A suite that is listed here works with every command.</summary>
 internal static class SuiteCatalog

@@ -1,9 +1,6 @@
-using Vigil.Sim.Harness.Clusters;
-using Vigil.Sim.Harness.Suites.Auth;
-using Vigil.Sim.Harness.Suites.Embedded;
-using Vigil.Sim.Harness.Suites.Recipes;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Suites;
+namespace Vigil.Sim.Suites;
 
 /// <summary>The properties that only some suites check, with their guarantees.</summary>
 internal static class SuiteProperties

@@ -1,13 +1,8 @@
 using Vigil.Seams;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Schedules;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters;
-using Vigil.Sim.Testing;
-using Vigil.Sim.Testing.Hosting;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Suites;
+namespace Vigil.Sim.Suites;
 
 /// <summary>A violation in any suite.</summary>
 /// <param name="Law">The name of the law, or of a property's own check.</param>

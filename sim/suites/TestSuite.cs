@@ -1,11 +1,8 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Determinism;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites;
+namespace Vigil.Sim.Suites;
 
 /// <summary>A suite that is a test of a <see cref="SimWorld"/>, and generates its input while it runs.</summary>
 /// <param name="Name">Its name.</param>

@@ -1,11 +1,7 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Determinism;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Suites;
+namespace Vigil.Sim.Suites;
 
 /// <summary>A suite whose input is a <see cref="Workload"/>, and whose history the oracle checks.</summary>
 /// <param name="Name">Its name.</param>

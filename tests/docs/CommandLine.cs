@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Text.RegularExpressions;
 using Vigil.Cli;
-using Vigil.Sim.Cli.Entry;
+using Vigil.Sim.Cli;
 using Vigil.Tests.Support;
 
 namespace Vigil.Tests.Docs;

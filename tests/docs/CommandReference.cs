@@ -1,9 +1,8 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
 using Vigil.Sim.Cli;
-using Vigil.Sim.Cli.Entry;
-using Vigil.Sim.Framework;
-using Vigil.Sim.Testing.Hosting;
+using Vigil.Sim.Engine;
+using Vigil.Sim.RaceFinder;
 using Vigil.Tests.Support;
 
 namespace Vigil.Tests.Docs;

@@ -1,4 +1,4 @@
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Suites;
 using Xunit;
 
 namespace Vigil.Tests.Docs;

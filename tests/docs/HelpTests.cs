@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Text.RegularExpressions;
 using Vigil.Cli;
 using Vigil.Sim.Cli;
-using Vigil.Sim.Cli.Entry;
 using Vigil.Tests.Impl.Cli;
 using Vigil.Tests.Support;
 using Xunit;

@@ -3,84 +3,49 @@ using Xunit;
 
 namespace Vigil.Tests.Docs;
 
-/// <summary>The folders that share an assembly are layers: no folder uses a later folder.</summary>
-/// <remarks><see cref="ReferenceTests"/> checks the order of the assemblies.</remarks>
+/// <summary>The subfolders of some projects are layers: no subfolder uses a type of a later subfolder.</summary>
+/// <remarks><see cref="ReferenceTests"/> checks the order of the projects.</remarks>
 public sealed partial class LayerTests
 {
-    private static readonly List<(string Path, string Text)> Files =
-        [.. Sources.All().Select(static file => (file.Path.Replace(Path.DirectorySeparatorChar, '/'), file.Text))];
-
-    [Fact]
-    public void The_folders_of_the_harness_are_layers() => AssertOrder(
-        [.. Subfolders("sim/harness", "Harness", "Instrumentation Workloads Checks Clusters")]);
-
-    [Fact]
-    public void The_folders_of_the_sweeps_are_layers() =>
-        AssertOrder([.. Subfolders("sim/sweeps", "Harness", "Mutation Reports Search Scoring")]);
-
-    [Fact]
-    public void No_command_uses_a_later_command() => AssertOrder(
-    [
-        new Layer("sim/cli/[^/]+$", "Sim.Cli"),
-        .. Subfolders("sim/cli", "Cli", "RaceFinder Sweeps Mutation Run Compare Exhaust EtcdBugs Score Audit Entry"),
-    ]);
-
-    private static void AssertOrder(params Layer[] layers)
+    [Theory]
+    [InlineData("sim/harness", "Instrumentation Workloads Checks Clusters")]
+    [InlineData("sim/sweeps", "Mutation Reports Search Scoring")]
+    [InlineData("sim/cli", "RaceFinder Sweeps Mutation Run Compare Exhaust EtcdBugs Score Audit Entry")]
+    public void No_layer_uses_a_later_layer(string project, string order)
     {
-        Assert.All(layers, static layer => Assert.NotEmpty(layer.Sources));
+        // The files at the top of a project are its first layer.
+        string[] layers = ["", .. order.Split(' ')];
+        var files = (
+            from file in Sources.All()
+            let path = file.Path.Replace(Path.DirectorySeparatorChar, '/')
+            where path.StartsWith($"{project}/", StringComparison.Ordinal)
+            let parts = path[(project.Length + 1)..].Split('/')
+            select (Path: path, Layer: Array.IndexOf(layers, parts.Length > 1 ? parts[0] : ""), file.Text)).ToList();
+        Assert.Empty(files.Where(static file => file.Layer < 0).Select(static file => file.Path));
+        Assert.Equal(layers.Length - 1, files.Select(static file => file.Layer).Except([0]).Count());
 
-        // The namespace of another layer would hide a dependency.
+        var layersOfTypes = files
+            .SelectMany(static file => DeclaredType().Matches(file.Text).Select(type => (type.Value, file.Layer)))
+            .ToLookup(static type => type.Value, static type => type.Layer);
         Assert.Empty(
-            from layer in layers
-            from file in layer.Sources
-            let declared = DeclaredNamespace().Match(file.Text)
-            where declared.Success && layers.LastOrDefault(other => other.Owns(declared.Value)) != layer
-            select $"{file.Path} declares the {declared.Value}");
-
-        Assert.Empty(
-            from later in layers
-            let reference = later.Reference()
-            from file in layers.TakeWhile(layer => layer != later).SelectMany(static layer => layer.Sources)
-            where reference.IsMatch(file.Text)
-            select $"{file.Path} uses {later.Namespaces[0]}");
+            from file in files
+            from name in UsedType().Matches(Text().Replace(file.Text, "")).Select(static use => use.Value).Distinct()
+            where layersOfTypes[name].Any(layer => layer > file.Layer) && !DeclaresMember(file.Text, name)
+            select $"{file.Path} uses {name}");
     }
 
-    /// <summary>Returns a layer for each subfolder, and asserts that the order names all subfolders.</summary>
-    private static IEnumerable<Layer> Subfolders(string root, string parent, string order)
-    {
-        var names = order.Split(' ');
-        var existing =
-            from file in Files
-            where file.Path.StartsWith($"{root}/", StringComparison.Ordinal)
-            let parts = file.Path[(root.Length + 1)..].Split('/')
-            where parts.Length > 1
-            select parts[0];
-        Assert.Equal(names.Order(), existing.Distinct().Order());
-        return names.Select(name => new Layer($"{root}/{name}/", $"{parent}.{name}"));
-    }
+    /// <summary>Whether a file has a member with the name of a type, which then hides the type.</summary>
+    private static bool DeclaresMember(string text, string name) =>
+        Regex.IsMatch(text, $@"(?<!\b(new|is|not|or|as|return|in)) (?<=[\w>?\]] ){name}( \{{| =|\(|,|\))");
 
-    [GeneratedRegex(@"^namespace [\w.]+", RegexOptions.Multiline)]
-    private static partial Regex DeclaredNamespace();
+    [GeneratedRegex(@"(?<=^(\w+ )+(class|struct|record|interface|enum) )[A-Z]\w*", RegexOptions.Multiline)]
+    private static partial Regex DeclaredType();
 
-    /// <param name="path">A pattern for the beginning of the paths of the layer's files.</param>
-    /// <param name="namespaces">The last two parts of each of the layer's root namespaces.</param>
-    private sealed class Layer(string path, params string[] namespaces)
-    {
-        public string[] Namespaces => namespaces;
+    /// <summary>Matches a name in a declaration, a constructor call, a type argument or a static call.</summary>
+    [GeneratedRegex(@"(?<![\w.])[A-Z]\w*(?=\?? [_a-zA-Z]\w*( =|[;,)( ])|>|\.[A-Z])|(?<=\bnew )[A-Z]\w*")]
+    private static partial Regex UsedType();
 
-        public List<(string Path, string Text)> Sources { get; } =
-            Files.FindAll(file => Regex.IsMatch(file.Path, $"^{path}"));
-
-        public bool Owns(string name) =>
-            Array.Exists(namespaces, root => $"{name}.".Contains($".{root}.", StringComparison.Ordinal));
-
-        /// <summary>Matches a namespace of the layer, or a type or folder that is qualified with its name.</summary>
-        public Regex Reference()
-        {
-            var members = Sources.SelectMany(static file => Path.ChangeExtension(file.Path, null).Split('/').Skip(2));
-            var anyMember = string.Join('|', members.Distinct().Select(Regex.Escape));
-            return new Regex(string.Join('|', namespaces.Select(root =>
-                $@"\b{Regex.Escape(root)}\b|(?<![\w.]){root.Split('.')[1]}\.({anyMember})\b")));
-        }
-    }
+    /// <summary>Matches comments and string literals.</summary>
+    [GeneratedRegex(@"//.*|""(\\.|[^""\\\n])*""")]
+    private static partial Regex Text();
 }

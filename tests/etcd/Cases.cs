@@ -1,8 +1,9 @@
 using System.Text.RegularExpressions;
 using Vigil.Sim.Control;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Etcd;
+using Vigil.Sim.RaceFinder;
 using Vigil.Sim.Testing;
-using Vigil.Sim.Testing.Hosting;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -1,7 +1,5 @@
-using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Harness.Search;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Sweeps;
 using Xunit;
 
 namespace Vigil.Tests.Mutants;

@@ -1,7 +1,6 @@
 using FsCheck;
-using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Harness.Search.Sweeps;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Sweeps;
 using Vigil.Tests.Sim.Sweeps;
 using Vigil.Tests.Support;
 using Xunit;

@@ -1,9 +1,8 @@
 using System.Collections.Concurrent;
-using Vigil.Sim.Harness.Clusters;
-using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Sweeps;
 using Vigil.Tests.Support;
 using Xunit;
 using Xunit.Abstractions;

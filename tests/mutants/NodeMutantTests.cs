@@ -1,6 +1,5 @@
-using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Sweeps;
 using Vigil.Tests.Impl.Node;
 using Vigil.Tests.Sim.Faults;
 using Xunit;

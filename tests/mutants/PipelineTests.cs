@@ -1,11 +1,7 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Harness.Reports.Explain;
-using Vigil.Sim.Harness.Search;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Strategies;
-using Vigil.Sim.Testing.Explain;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 using Xunit;
 using Xunit.Abstractions;
 

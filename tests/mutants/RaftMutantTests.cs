@@ -1,9 +1,7 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Search;
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Harness.Suites.Raft;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 using Xunit;
 
 namespace Vigil.Tests.Mutants;

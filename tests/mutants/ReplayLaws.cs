@@ -1,9 +1,8 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Clusters;
-using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Harness.Search;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -1,5 +1,5 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Sweeps;
 using Vigil.Tests.Support;
 using Xunit;
 

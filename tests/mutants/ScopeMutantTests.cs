@@ -1,11 +1,9 @@
 using Vigil.Seams;
-using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.ModelChecking;
-using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Harness.Suites.Raft;
-using Vigil.Sim.Harness.Suites.Raft.Exhaust;
-using Vigil.Sim.Strategies.Exhaust;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
+using Vigil.Sim.ModelChecker;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 using Xunit;
 
 namespace Vigil.Tests.Mutants;

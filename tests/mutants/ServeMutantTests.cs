@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using Vigil.Properties.Serve;
-using Vigil.Sim.Harness.Instrumentation;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 using Vigil.Tests.Support;
 using Xunit;

@@ -1,9 +1,8 @@
 using System.Globalization;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Harness.Search;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 using Vigil.Tests.Support;
 using Xunit;
 

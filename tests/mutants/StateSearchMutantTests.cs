@@ -1,9 +1,8 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.ModelChecking;
-using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
+using Vigil.Sim.ModelChecker;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 using Xunit;
 
 namespace Vigil.Tests.Mutants;

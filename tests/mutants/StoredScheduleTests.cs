@@ -1,8 +1,7 @@
 using Vigil.Sim.Cli;
-using Vigil.Sim.Cli.Mutation;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Sweeps;
 using Vigil.Tests.Support;
 using Xunit;
 

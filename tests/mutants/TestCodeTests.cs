@@ -1,9 +1,8 @@
 using System.Reflection;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
-using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Sweeps;
 using Xunit;
 
 namespace Vigil.Tests.Mutants;

@@ -1,11 +1,6 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters;
-using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.Reports.Explain;
-using Vigil.Sim.Harness.Workloads;
-using Vigil.Sim.Testing.Explain;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Sweeps;
 using Xunit;
 using Xunit.Abstractions;
 

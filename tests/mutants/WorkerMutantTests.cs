@@ -1,6 +1,5 @@
-using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Sweeps;
 using Vigil.Tests.Sim.Workers;
 using Xunit;
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Vigil.Seams.Hosting;
-using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing;
 

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text;
 using CliWrap;
-using Vigil.Sim.Audit.Servers;
+using Vigil.Sim.Audit;
 using Xunit;
 
 namespace Vigil.Tests.Support;

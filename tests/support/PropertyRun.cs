@@ -1,11 +1,10 @@
 using System.Reflection;
 using System.Runtime.Loader;
+using Vigil.Sim.Engine;
 using Vigil.Sim.FsCheck;
-using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Testing;
-using Vigil.Sim.Testing.Hosting;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 using Xunit.Sdk;
 
 using PropertyResult = (string Output, string? Failure, object[] FailingInput);

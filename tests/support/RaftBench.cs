@@ -1,7 +1,7 @@
 using System.Text;
 using Vigil.Raft;
 using Vigil.Seams;
-using Vigil.Sim.Harness.Suites.Raft;
+using Vigil.Sim.Suites;
 
 namespace Vigil.Tests.Support;
 

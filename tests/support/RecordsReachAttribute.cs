@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Reflection;
-using Vigil.Sim.Harness.Instrumentation;
+using Vigil.Sim.Harness;
 using Xunit.Sdk;
 
 namespace Vigil.Tests.Support;

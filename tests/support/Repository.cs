@@ -1,4 +1,4 @@
-using Vigil.Sim.Testing;
+using Vigil.Sim.Engine;
 
 namespace Vigil.Tests.Support;
 

@@ -1,5 +1,5 @@
 using System.Reflection;
-using Vigil.Sim.Control;
+using Vigil.Sim.RaceFinder;
 using Xunit.Sdk;
 
 namespace Vigil.Tests.Support;

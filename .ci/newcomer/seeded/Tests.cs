@@ -1,3 +1,4 @@
+using Vigil.Sim.Engine;
 using Vigil.Sim.FsCheck;
 using Vigil.Sim.Testing;
 

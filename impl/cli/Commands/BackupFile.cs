@@ -1,9 +1,9 @@
 using Vigil.Cli.Check;
 using Vigil.Core;
+using Vigil.Replica;
 using Vigil.Seams.Hosting;
 using Vigil.Server.Hosting;
 using Vigil.Server.Hosting.Migration;
-using Vigil.Server.Starting;
 
 namespace Vigil.Cli.Commands;
 

@@ -1,8 +1,7 @@
 using System.CommandLine;
 using Vigil.Cli.Serve;
+using Vigil.Replica;
 using Vigil.Server.Hosting;
-using Vigil.Server.Node.Members;
-using Vigil.Server.Starting;
 
 namespace Vigil.Cli.Commands;
 

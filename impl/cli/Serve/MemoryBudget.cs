@@ -1,4 +1,4 @@
-using Vigil.Server.Memory;
+using Vigil.Replica;
 
 namespace Vigil.Cli.Serve;
 

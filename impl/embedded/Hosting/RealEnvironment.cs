@@ -1,5 +1,5 @@
+using Vigil.Replica.Hosting;
 using Vigil.Seams.Hosting;
-using Vigil.Server.Hosting;
 using Vigil.Storage;
 
 namespace Vigil.Embedded.Hosting;

@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
 using Vigil.Client;
 using Vigil.Core;
+using Vigil.Replica;
 using Vigil.Seams;
-using Vigil.Server.Mapping;
 
 namespace Vigil.Embedded.Remote;
 

@@ -2,7 +2,7 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Client;
 using Vigil.Core;
-using Vigil.Server.Mapping;
+using Vigil.Replica;
 
 namespace Vigil.Embedded.Remote;
 

@@ -1,5 +1,5 @@
 using Vigil.Core;
-using Vigil.Server.Mapping;
+using Vigil.Replica;
 
 namespace Vigil.Embedded.Remote;
 

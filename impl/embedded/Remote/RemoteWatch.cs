@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Vigil.Client;
 using Vigil.Core;
-using Vigil.Server.Mapping;
+using Vigil.Replica;
 
 namespace Vigil.Embedded.Remote;
 

@@ -1,9 +1,8 @@
 using Vigil.Api;
 using Vigil.Api.Peers;
 using Vigil.Seams;
-using Vigil.Server.Mapping;
 
-namespace Vigil.Server.Auth;
+namespace Vigil.Replica;
 
 /// <summary>
 /// Applies changes of users, roles and permissions. Pure functions, so that every member gets the same result.

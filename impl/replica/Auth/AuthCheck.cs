@@ -1,7 +1,7 @@
 using Vigil.Api;
 using Vigil.Core;
 
-namespace Vigil.Server.Auth;
+namespace Vigil.Replica;
 
 /// <summary>
 /// Checks a user's permissions. Each method returns the reason for a refusal, or null if the user has the permission.

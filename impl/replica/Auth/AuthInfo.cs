@@ -1,4 +1,4 @@
-namespace Vigil.Server.Auth;
+namespace Vigil.Replica;
 
 /// <summary>An authenticated user.</summary>
 /// <param name="User">The user's name.</param>

@@ -2,9 +2,8 @@ using System.Collections.Immutable;
 using Google.Protobuf;
 using Vigil.Api;
 using Vigil.Core;
-using Vigil.Server.Mapping;
 
-namespace Vigil.Server.Auth;
+namespace Vigil.Replica;
 
 /// <summary>A role.</summary>
 /// <param name="Name">The role's name; not empty.</param>

@@ -1,7 +1,7 @@
 using Vigil.Api.Peers;
 using Vigil.Core;
 
-namespace Vigil.Server.Auth;
+namespace Vigil.Replica;
 
 /// <summary>Measures the heap that users, roles and permissions hold in a 64-bit process.</summary>
 internal static class AuthSize

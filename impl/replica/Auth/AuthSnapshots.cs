@@ -1,9 +1,8 @@
 using Google.Protobuf;
 using Vigil.Api;
 using Vigil.Api.Peers;
-using Vigil.Server.Mapping;
 
-namespace Vigil.Server.Auth;
+namespace Vigil.Replica;
 
 /// <summary>Converts users and roles to their format in a member's snapshot and back.</summary>
 internal static class AuthSnapshots

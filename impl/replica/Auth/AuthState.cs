@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Vigil.Server.Auth;
+namespace Vigil.Replica;
 
 /// <summary>The users, roles and permissions at one auth revision. Immutable.</summary>
 internal sealed record AuthState

@@ -1,9 +1,8 @@
 using Vigil.Api;
 using Vigil.Api.Peers;
 using Vigil.Core;
-using Vigil.Server.Node.Machine;
 
-namespace Vigil.Server.Auth;
+namespace Vigil.Replica;
 
 /// <summary>
 /// The users, roles and permissions of this member, and the simple tokens that it accepts. The same log produces the

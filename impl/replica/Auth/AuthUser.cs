@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Vigil.Server.Auth;
+namespace Vigil.Replica;
 
 /// <summary>A user.</summary>
 /// <param name="Name">The user's name; not empty.</param>

@@ -1,7 +1,8 @@
 using Grpc.Core;
 using Vigil.Api;
+using Vigil.Server;
 
-namespace Vigil.Server.Auth;
+namespace Vigil.Replica;
 
 /// <summary>
 /// Identifies a caller by the token in the call's metadata or by its client certificate. Thread-safe.

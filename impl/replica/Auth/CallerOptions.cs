@@ -1,6 +1,7 @@
 using Grpc.Core;
+using Vigil.Server;
 
-namespace Vigil.Server.Auth;
+namespace Vigil.Replica;
 
 /// <summary>How a replica identifies callers.</summary>
 /// <param name="TokenTtl">The time after which an unused random token expires.</param>

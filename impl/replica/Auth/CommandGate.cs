@@ -1,7 +1,6 @@
 using Vigil.Core;
-using Vigil.Server.Node.Machine;
 
-namespace Vigil.Server.Auth;
+namespace Vigil.Replica;
 
 /// <summary>Applies commands to the store and the lessor, after checking the user's permissions.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Vigil.Server.Auth;
+namespace Vigil.Replica;
 
 /// <summary>Issues the tokens that clients get for a password, and verifies them. Thread-safe.</summary>
 internal interface ITokenProvider

@@ -2,7 +2,7 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Core;
 
-namespace Vigil.Server.Auth;
+namespace Vigil.Replica;
 
 /// <summary>Ends a long-lived call when its caller may no longer read the call's keys. Thread-safe.</summary>
 /// <remarks>

@@ -1,8 +1,9 @@
 using System.Globalization;
 using Vigil.Api.Peers;
 using Vigil.Seams;
+using Vigil.Server;
 
-namespace Vigil.Server.Auth;
+namespace Vigil.Replica;
 
 /// <summary>Issues etcd's simple tokens: a login goes through the log, so that all members know the token.</summary>
 internal sealed class SimpleTokenProvider(AuthStore store, ICluster cluster, IEntropy entropy) : ITokenProvider

@@ -1,4 +1,4 @@
-namespace Vigil.Server.Auth;
+namespace Vigil.Replica;
 
 /// <summary>etcd's simple tokens: random strings that identify logged-in users. Thread-safe.</summary>
 /// <remarks>

@@ -1,6 +1,4 @@
-using Vigil.Server.Memory;
-
-namespace Vigil.Server.Hosting;
+namespace Vigil.Replica.Hosting;
 
 /// <summary>The heap of this process. Thread-safe.</summary>
 /// <param name="time">The clock; only monotonic time matters.</param>

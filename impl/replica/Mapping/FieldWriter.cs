@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Numerics;
 
-namespace Vigil.Server.Mapping;
+namespace Vigil.Replica;
 
 /// <summary>Writes fields of Protocol Buffers with numbers below 16, and omits default values.</summary>
 /// <remarks>Google.Protobuf can only write to an <see cref="IBufferWriter{T}"/> from message objects.</remarks>

@@ -5,7 +5,7 @@ using Vigil.Api;
 using Vigil.Seams;
 using Vigil.Storage;
 
-namespace Vigil.Server.Mapping;
+namespace Vigil.Replica;
 
 /// <summary>Encodes responses that have <see cref="IUnreadPairs"/>, to the same bytes as the generated code.</summary>
 internal static class PacedEncoder

@@ -4,7 +4,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
 
-namespace Vigil.Server.Mapping;
+namespace Vigil.Replica;
 
 /// <summary>Counts the elements of a request before it is parsed, without allocating memory.</summary>
 /// <remarks>

@@ -2,7 +2,7 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Api.Peers;
 
-namespace Vigil.Server.Mapping;
+namespace Vigil.Replica;
 
 /// <summary>The fields of a request that contain further elements, and the limit on all its elements.</summary>
 /// <remarks>

@@ -1,9 +1,9 @@
 using System.Buffers;
 using Vigil.Api;
 using Vigil.Core;
-using static Vigil.Server.Mapping.FieldWriter;
+using static Vigil.Replica.FieldWriter;
 
-namespace Vigil.Server.Mapping;
+namespace Vigil.Replica;
 
 /// <summary>Encodes events and pairs without message objects, to the same bytes as the generated code.</summary>
 internal static class ResponseEncoder

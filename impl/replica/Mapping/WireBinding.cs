@@ -3,7 +3,7 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Api.Peers;
 
-namespace Vigil.Server.Mapping;
+namespace Vigil.Replica;
 
 /// <summary>
 /// Binds services so that malformed messages are refused as the client's fault, with a reason. Otherwise the parser's

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using Google.Protobuf;
 using Vigil.Core;
 
-namespace Vigil.Server.Mapping;
+namespace Vigil.Replica;
 
 /// <summary>
 /// Converts between the store's bytes and those of Protocol Buffers. Both are immutable, so no copy is needed.

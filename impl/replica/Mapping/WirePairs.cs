@@ -4,7 +4,7 @@ using Vigil.Api;
 using Vigil.Core;
 using Vigil.Seams;
 
-namespace Vigil.Server.Mapping;
+namespace Vigil.Replica;
 
 /// <summary>Encodes <see cref="PinnedPairs"/> as a repeated field. Not thread-safe.</summary>
 internal sealed class WirePairs : IUnreadPairs

@@ -1,10 +1,10 @@
 using Vigil.Api;
 
-namespace Vigil.Server;
+namespace Vigil.Replica;
 
 /// <summary>The raised alarms of all members. Thread-safe.</summary>
 /// <remarks>
-/// <see cref="Upkeep.SpaceCheck"/> raises and disarms NOSPACE, and <see cref="LocalMember"/> refuses writes while it is
+/// <see cref="SpaceCheck"/> raises and disarms NOSPACE, and <see cref="LocalMember"/> refuses writes while it is
 /// raised. Source: etcd <c>server/etcdserver/api/v3alarm</c>.
 /// </remarks>
 internal sealed class Alarms

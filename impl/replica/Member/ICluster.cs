@@ -1,7 +1,7 @@
 using Vigil.Api;
 using Vigil.Api.Peers;
 using Vigil.Core;
-using Vigil.Server.Auth;
+using Vigil.Replica;
 
 namespace Vigil.Server;
 

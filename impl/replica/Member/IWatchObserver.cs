@@ -1,4 +1,4 @@
-namespace Vigil.Server;
+namespace Vigil.Replica;
 
 /// <summary>Measures what watch streams send. Thread-safe; it neither blocks nor throws.</summary>
 internal interface IWatchObserver

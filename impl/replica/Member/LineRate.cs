@@ -1,4 +1,4 @@
-namespace Vigil.Server;
+namespace Vigil.Replica;
 
 /// <summary>
 /// Limits the rate of log lines, so that a flood of requests does not flood the log, and counts the omitted lines.

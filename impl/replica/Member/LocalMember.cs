@@ -2,12 +2,9 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Core;
 using Vigil.Seams;
-using Vigil.Server.Auth;
-using Vigil.Server.Memory;
-using Vigil.Server.Node;
-using Vigil.Server.Upkeep;
+using Vigil.Server;
 
-namespace Vigil.Server;
+namespace Vigil.Replica;
 
 /// <summary>The state and the checks that all services of a member share. Thread-safe.</summary>
 internal sealed class LocalMember

@@ -1,9 +1,6 @@
-using Vigil.Server.Node;
-using Vigil.Server.Node.Peers;
-using Vigil.Server.Node.Proofs;
 using Vigil.Storage;
 
-namespace Vigil.Server;
+namespace Vigil.Replica;
 
 /// <summary>The log of a durable member, and what it needs to communicate with the other members.</summary>
 /// <param name="Storage">The open log; the member closes it.</param>
@@ -21,7 +18,7 @@ internal sealed record MemberLog(LogStore Storage, Recovered Recovered, IPeerCon
     /// <summary>Reads the free and the total bytes of the member's disk; null if they are unknown.</summary>
     public Func<(long Free, long Total)>? ReadDisk { get; init; }
 
-    /// <inheritdoc cref="Upkeep.MemberUpkeep.CompactsAtStart"/>
+    /// <inheritdoc cref="MemberUpkeep.CompactsAtStart"/>
     public bool CompactsAtStart { get; init; }
 
     /// <summary>The secret that the members share; null for none.</summary>

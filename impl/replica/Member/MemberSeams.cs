@@ -1,7 +1,6 @@
 using Vigil.Seams;
-using Vigil.Server.Memory;
 
-namespace Vigil.Server;
+namespace Vigil.Replica;
 
 /// <summary>The external dependencies of a member, which the simulation replaces.</summary>
 /// <param name="Time">The clock. Wall-clock time is only used to generate unique numbers.</param>

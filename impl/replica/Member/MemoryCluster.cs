@@ -2,9 +2,9 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Api.Peers;
 using Vigil.Core;
-using Vigil.Server.Auth;
+using Vigil.Server;
 
-namespace Vigil.Server;
+namespace Vigil.Replica;
 
 /// <summary>
 /// A single member without a disk: commands are applied immediately, and the data is lost with the process.

@@ -1,6 +1,6 @@
 using Vigil.Seams;
 
-namespace Vigil.Server;
+namespace Vigil.Replica;
 
 /// <summary>Spaces the steps of some background work, so that calls get the store's lock between them.</summary>
 /// <remarks>

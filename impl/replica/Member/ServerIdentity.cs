@@ -1,6 +1,6 @@
 using Vigil.Seams;
 
-namespace Vigil.Server;
+namespace Vigil.Replica;
 
 /// <summary>A member's identity, for response headers and the list of members.</summary>
 /// <param name="ClusterId">The cluster's id; not 0.</param>

@@ -1,6 +1,6 @@
 using Grpc.Core;
 
-namespace Vigil.Server;
+namespace Vigil.Replica;
 
 /// <summary>Recognizes the exceptions with which reading and writing fail on a gRPC stream that has ended.</summary>
 internal static class StreamErrors

@@ -1,6 +1,6 @@
 using Vigil.Api;
 
-namespace Vigil.Server;
+namespace Vigil.Replica;
 
 /// <summary>The supported versions of etcd's API and of the log format.</summary>
 internal static class Versions

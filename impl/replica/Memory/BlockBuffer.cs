@@ -1,7 +1,7 @@
 using System.Buffers;
 using Vigil.Seams;
 
-namespace Vigil.Server.Memory;
+namespace Vigil.Replica;
 
 /// <summary>A queue of bytes in pooled blocks. Not thread-safe.</summary>
 /// <remarks>If it is abandoned before it is empty, the garbage collector frees its blocks.</remarks>

@@ -1,6 +1,6 @@
 using System.Buffers;
 
-namespace Vigil.Server.Memory;
+namespace Vigil.Replica;
 
 /// <summary>Keeps the blocks of responses that were sent for later responses. Thread-safe.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Vigil.Server.Memory;
+namespace Vigil.Replica;
 
 /// <summary>The part of the heap that the member doesn't use, and that calls can borrow. Thread-safe.</summary>
 /// <param name="heap">Measures the heap.</param>

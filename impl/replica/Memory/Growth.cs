@@ -1,6 +1,6 @@
 using Vigil.Core;
 
-namespace Vigil.Server.Memory;
+namespace Vigil.Replica;
 
 /// <summary>The most data that a command adds to a store. A delete adds none, because its space is set aside.</summary>
 /// <remarks>It is an upper bound for a write in progress. After the write, the store reports what it holds.</remarks>

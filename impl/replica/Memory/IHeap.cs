@@ -1,4 +1,4 @@
-namespace Vigil.Server.Memory;
+namespace Vigil.Replica;
 
 /// <summary>The heap of a member's process. Thread-safe.</summary>
 internal interface IHeap

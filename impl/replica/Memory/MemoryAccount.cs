@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Vigil.Seams;
 
-namespace Vigil.Server.Memory;
+namespace Vigil.Replica;
 
 /// <summary>The shares of a member's memory. <see cref="MemoryPlan"/> describes each share.</summary>
 internal sealed class MemoryAccount

@@ -1,6 +1,6 @@
 using Vigil.Core;
 
-namespace Vigil.Server.Memory;
+namespace Vigil.Replica;
 
 /// <summary>Divides a member's heap among everything that clients can make the member hold.</summary>
 /// <remarks>

@@ -2,7 +2,7 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Seams;
 
-namespace Vigil.Server.Memory;
+namespace Vigil.Replica;
 
 /// <summary>A part of a member's memory, which calls reserve before they allocate. Thread-safe.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Vigil.Server.Memory;
+namespace Vigil.Replica;
 
 /// <summary>Why a write doesn't fit in memory.</summary>
 /// <param name="IsFull">Whether the data is the cause, and not the writes in progress.</param>

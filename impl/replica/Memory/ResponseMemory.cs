@@ -1,9 +1,8 @@
 using Grpc.Core;
 using Vigil.Core;
 using Vigil.Seams;
-using Vigil.Server.Mapping;
 
-namespace Vigil.Server.Memory;
+namespace Vigil.Replica;
 
 /// <summary>The reservations for the responses of one call. Not thread-safe.</summary>
 /// <remarks>A call never waits while it holds memory for responses, so calls can't deadlock each other.</remarks>

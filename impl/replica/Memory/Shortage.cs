@@ -1,4 +1,4 @@
-namespace Vigil.Server.Memory;
+namespace Vigil.Replica;
 
 /// <summary>What a member did because a share of its memory was in use.</summary>
 internal enum Shortage

@@ -1,6 +1,6 @@
 using Vigil.Core;
 
-namespace Vigil.Server.Memory;
+namespace Vigil.Replica;
 
 /// <summary>Admits a write only while the store could still delete all its keys, compact, and open again.</summary>
 /// <remarks>

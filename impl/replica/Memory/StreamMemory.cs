@@ -1,7 +1,6 @@
 using Grpc.Core;
-using Vigil.Server.Mapping;
 
-namespace Vigil.Server.Memory;
+namespace Vigil.Replica;
 
 /// <summary>The memory that a stream or a waiting call keeps until it ends. Not thread-safe.</summary>
 /// <remarks>Such calls can last forever, so a call that doesn't fit is rejected instead of waiting.</remarks>

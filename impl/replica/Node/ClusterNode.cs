@@ -3,16 +3,10 @@ using Vigil.Api.Peers;
 using Vigil.Core;
 using Vigil.Raft;
 using Vigil.Seams;
-using Vigil.Server.Auth;
-using Vigil.Server.Memory;
-using Vigil.Server.Node.Leading;
-using Vigil.Server.Node.Machine;
-using Vigil.Server.Node.Members;
-using Vigil.Server.Node.Peers;
-using Vigil.Server.Node.Waiting;
+using Vigil.Server;
 using Vigil.Storage;
 
-namespace Vigil.Server.Node;
+namespace Vigil.Replica;
 
 /// <summary>
 /// A member of a cluster: it takes part in Raft, keeps the log on its disk, and applies it to its copy of the store.

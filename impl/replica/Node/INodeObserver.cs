@@ -1,8 +1,7 @@
 using Vigil.Api.Peers;
 using Vigil.Raft;
-using Vigil.Server.Node.Machine;
 
-namespace Vigil.Server.Node;
+namespace Vigil.Replica;
 
 /// <summary>Receives a node's events, for its logs, metrics and traces.</summary>
 /// <remarks>

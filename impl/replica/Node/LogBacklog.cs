@@ -1,8 +1,6 @@
 using Vigil.Raft;
-using Vigil.Server.Memory;
-using Vigil.Server.Node.Machine;
 
-namespace Vigil.Server.Node;
+namespace Vigil.Replica;
 
 /// <summary>
 /// Holds new entries back while the log grows faster than it is committed, or than snapshots free it. Used by the

@@ -1,4 +1,4 @@
-namespace Vigil.Server.Node;
+namespace Vigil.Replica;
 
 /// <summary>
 /// Detects a stalled loop. A member whose loop has not run for an election time-out can't confirm anything.

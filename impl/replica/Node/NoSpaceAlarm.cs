@@ -2,9 +2,8 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Api.Peers;
 using Vigil.Seams;
-using Vigil.Server.Node.Waiting;
 
-namespace Vigil.Server.Node;
+namespace Vigil.Replica;
 
 /// <summary>Raises the NOSPACE alarm for this member, one proposal at a time. Thread-safe.</summary>
 /// <remarks>Alarms of other members neither raise nor suppress it.</remarks>

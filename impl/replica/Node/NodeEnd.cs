@@ -1,4 +1,4 @@
-namespace Vigil.Server.Node;
+namespace Vigil.Replica;
 
 /// <summary>Why a node's loop ended.</summary>
 internal enum NodeEnd

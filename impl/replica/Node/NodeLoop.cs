@@ -1,13 +1,8 @@
 using Vigil.Raft;
 using Vigil.Seams;
-using Vigil.Server.Node.Leading;
-using Vigil.Server.Node.Machine;
-using Vigil.Server.Node.Members;
-using Vigil.Server.Node.Peers;
-using Vigil.Server.Node.Waiting;
 using Vigil.Storage;
 
-namespace Vigil.Server.Node;
+namespace Vigil.Replica;
 
 /// <summary>
 /// The node's event loop. Each iteration takes the received messages and requests, advances Raft, writes to the disk,

@@ -2,12 +2,9 @@ using System.Diagnostics;
 using Vigil.Api;
 using Vigil.Core;
 using Vigil.Raft;
-using Vigil.Server.Node.Machine;
-using Vigil.Server.Node.Peers;
-using Vigil.Server.Node.Waiting;
 using Vigil.Storage;
 
-namespace Vigil.Server.Node;
+namespace Vigil.Replica;
 
 /// <summary>A message or request to the node's loop.</summary>
 internal interface INodeMail;

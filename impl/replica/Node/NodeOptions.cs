@@ -1,8 +1,7 @@
 using Vigil.Raft;
-using Vigil.Server.Memory;
 using Vigil.Storage;
 
-namespace Vigil.Server.Node;
+namespace Vigil.Replica;
 
 /// <summary>The configuration of a node.</summary>
 internal sealed record NodeOptions

@@ -1,11 +1,8 @@
 using Vigil.Core;
 using Vigil.Seams;
-using Vigil.Server.Auth;
-using Vigil.Server.Memory;
-using Vigil.Server.Node.Peers;
 using Vigil.Storage;
 
-namespace Vigil.Server.Node;
+namespace Vigil.Replica;
 
 /// <summary>The components of a node. The store, the lessor and the alarms are shared with the gRPC services.</summary>
 internal sealed record NodeParts

@@ -1,5 +1,5 @@
 
-namespace Vigil.Server.Node;
+namespace Vigil.Replica;
 
 /// <summary>A node's counters since its start.</summary>
 /// <param name="LeaderChanges">The number of changes of the known leader.</param>

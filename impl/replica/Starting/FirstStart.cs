@@ -4,7 +4,7 @@ using Vigil.Raft;
 using Vigil.Server.Hosting;
 using Vigil.Storage;
 
-namespace Vigil.Server.Starting;
+namespace Vigil.Replica;
 
 /// <summary>
 /// Determines the identity of a member without data: an initial member of a new cluster, or one that was added to a
@@ -161,7 +161,7 @@ internal sealed class FirstStart(
     internal sealed record FirstState(
         StorageIdentity Identity, HardState HardState, Snapshot? Snapshot, IReadOnlyList<Api.Member> KnownPeers)
     {
-        /// <inheritdoc cref="Node.NodeParts.IsClusterNew"/>
+        /// <inheritdoc cref="NodeParts.IsClusterNew"/>
         public bool IsClusterNew { get; init; }
     }
 }

@@ -2,10 +2,9 @@ using Google.Protobuf;
 using Vigil.Api.Peers;
 using Vigil.Raft;
 using Vigil.Server.Hosting;
-using Vigil.Server.Node.Members;
 using Vigil.Storage;
 
-namespace Vigil.Server.Starting;
+namespace Vigil.Replica;
 
 /// <summary><c>--force-new-cluster</c>: makes a member the only one of its cluster, by entries in its log.</summary>
 /// <remarks>

@@ -2,9 +2,8 @@ using Vigil.Api.Peers;
 using Vigil.Core;
 using Vigil.Raft;
 using Vigil.Server.Hosting;
-using Vigil.Server.Node.Members;
 
-namespace Vigil.Server.Starting;
+namespace Vigil.Replica;
 
 /// <summary>
 /// The initial members of a cluster. Members with the same configuration derive the same ids independently.

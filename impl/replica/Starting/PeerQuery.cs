@@ -3,9 +3,8 @@ using System.Net.Sockets;
 using Grpc.Core;
 using Vigil.Api.Peers;
 using Vigil.Seams;
-using Vigil.Server.Node.Peers;
 
-namespace Vigil.Server.Starting;
+namespace Vigil.Replica;
 
 /// <summary>Asks other members what they know, before this one runs. Thread-safe.</summary>
 /// <param name="peers">Connects to them.</param>

@@ -2,7 +2,7 @@ using Grpc.Core;
 using Vigil.Core;
 using Vigil.Seams;
 
-namespace Vigil.Server.Upkeep;
+namespace Vigil.Replica;
 
 /// <summary>Compacts the history automatically according to a policy. Only the leader proposes compactions.</summary>
 /// <remarks>

@@ -2,12 +2,9 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Api.Peers;
 using Vigil.Seams;
-using Vigil.Server.Node;
-using Vigil.Server.Node.Machine;
-using Vigil.Server.Node.Peers;
 using Vigil.Storage;
 
-namespace Vigil.Server.Upkeep;
+namespace Vigil.Replica;
 
 /// <summary>
 /// Compares this member's data with the other members' data: after the start, after copying data, when another member

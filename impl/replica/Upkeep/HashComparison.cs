@@ -1,7 +1,7 @@
 using Vigil.Api.Peers;
 using Vigil.Raft;
 
-namespace Vigil.Server.Upkeep;
+namespace Vigil.Replica;
 
 /// <summary>Evaluates the hashes of the members. Only voters whose data is not a copy count as witnesses.</summary>
 /// <param name="own">This member's hash.</param>

@@ -1,7 +1,7 @@
 using Vigil.Core;
 using Vigil.Seams;
 
-namespace Vigil.Server.Upkeep;
+namespace Vigil.Replica;
 
 /// <summary>The background work of a member: expiring leases, compacting history and freeing its memory.</summary>
 /// <remarks>In a durable member, the node expires the leases, and compactions go through the log.</remarks>

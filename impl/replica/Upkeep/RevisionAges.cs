@@ -1,6 +1,6 @@
 using Vigil.Storage;
 
-namespace Vigil.Server.Upkeep;
+namespace Vigil.Replica;
 
 /// <summary>Records when revisions existed, so that retention by time continues after a restart.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using Vigil.Seams;
 
-namespace Vigil.Server.Upkeep;
+namespace Vigil.Replica;
 
 /// <summary>
 /// Frees the memory of compacted history on a durable member, where compactions are applied from the log.

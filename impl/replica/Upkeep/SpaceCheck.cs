@@ -2,10 +2,9 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Core;
 using Vigil.Seams;
-using Vigil.Server.Memory;
 using Vigil.Storage;
 
-namespace Vigil.Server.Upkeep;
+namespace Vigil.Replica;
 
 /// <summary>
 /// Decides whether a member has room for a write: in its quota, in its memory budget, and on its disk. Raises its

@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using Vigil.Api;
 using Vigil.Core;
-using Vigil.Server.Mapping;
+using Vigil.Replica;
 
 namespace Vigil.Server.Concurrency;
 

@@ -2,10 +2,9 @@ using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Core;
+using Vigil.Replica;
 using Vigil.Seams;
-using Vigil.Server.Auth;
 using Vigil.Server.Mapping;
-using Vigil.Server.Memory;
 
 namespace Vigil.Server.Concurrency;
 

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Core;
+using Vigil.Replica;
 using Vigil.Server.Mapping;
 
 namespace Vigil.Server.Concurrency;

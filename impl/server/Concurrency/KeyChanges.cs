@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Vigil.Core;
+using Vigil.Replica;
 using Vigil.Server.Mapping;
 
 namespace Vigil.Server.Concurrency;

@@ -3,12 +3,11 @@ using Microsoft.Win32.SafeHandles;
 using Vigil.Api.Peers;
 using Vigil.Core;
 using Vigil.Raft;
+using Vigil.Replica;
 using Vigil.Seams;
 using Vigil.Seams.Hosting;
 using Vigil.Server.Hosting.Migration;
 using Vigil.Server.Mapping;
-using Vigil.Server.Node.Members;
-using Vigil.Server.Starting;
 using Vigil.Storage;
 
 namespace Vigil.Server.Hosting;

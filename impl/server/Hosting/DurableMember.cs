@@ -1,10 +1,6 @@
+using Vigil.Replica;
 using Vigil.Seams;
 using Vigil.Server.Hosting.Tls;
-using Vigil.Server.Node;
-using Vigil.Server.Node.Machine;
-using Vigil.Server.Node.Peers;
-using Vigil.Server.Node.Proofs;
-using Vigil.Server.Starting;
 using Vigil.Storage;
 
 namespace Vigil.Server.Hosting;

@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Grpc.Health.V1;
 using Vigil.Api;
-using Vigil.Server.Mapping;
+using Vigil.Replica;
 
 namespace Vigil.Server.Hosting;
 

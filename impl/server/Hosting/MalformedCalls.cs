@@ -2,7 +2,7 @@ using System.Net;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
-using Vigil.Server.Mapping;
+using Vigil.Replica;
 
 namespace Vigil.Server.Hosting;
 

@@ -1,7 +1,7 @@
 using Vigil.Core;
+using Vigil.Replica;
 using Vigil.Seams;
 using Vigil.Seams.Hosting;
-using Vigil.Server.Node.Machine;
 using Vigil.Storage;
 
 namespace Vigil.Server.Hosting;

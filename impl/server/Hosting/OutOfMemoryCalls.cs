@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Microsoft.Extensions.Logging;
-using Vigil.Server.Mapping;
+using Vigil.Replica;
 
 namespace Vigil.Server.Hosting;
 

@@ -3,9 +3,9 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using Grpc.Core;
 using Grpc.Net.Client;
+using Vigil.Replica;
 using Vigil.Seams.Hosting;
 using Vigil.Server.Hosting.Tls;
-using Vigil.Server.Node.Peers;
 
 namespace Vigil.Server.Hosting;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using Vigil.Server.Node.Proofs;
+using Vigil.Replica;
 
 namespace Vigil.Server.Hosting;
 

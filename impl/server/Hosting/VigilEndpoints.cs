@@ -6,14 +6,13 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
+using Vigil.Replica;
 using Vigil.Server.Concurrency;
 using Vigil.Server.Hosting.Gateway;
 using Vigil.Server.Hosting.Observing;
 using Vigil.Server.Hosting.Pages;
 using Vigil.Server.Hosting.Tls;
 using Vigil.Server.Hosting.Transport;
-using Vigil.Server.Node.Peers;
-using Vigil.Server.Node.Proofs;
 
 namespace Vigil.Server.Hosting;
 

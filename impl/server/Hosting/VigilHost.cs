@@ -11,10 +11,10 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Vigil.Replica;
 using Vigil.Seams;
 using Vigil.Server.Hosting.Gateway;
 using Vigil.Server.Hosting.Pages;
-using Vigil.Server.Memory;
 
 namespace Vigil.Server.Hosting;
 

@@ -6,11 +6,10 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Vigil.Core;
+using Vigil.Replica;
 using Vigil.Seams;
 using Vigil.Server.Hosting.Observing;
 using Vigil.Server.Hosting.Tls;
-using Vigil.Server.Memory;
-using Vigil.Server.Node;
 using Vigil.Storage;
 
 namespace Vigil.Server.Hosting;

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Vigil.Core;
+using Vigil.Replica;
 
 namespace Vigil.Server.Hosting;
 

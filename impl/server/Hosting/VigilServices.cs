@@ -7,6 +7,8 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Vigil.Replica;
+using Vigil.Replica.Hosting;
 using Vigil.Seams;
 using Vigil.Seams.Hosting;
 using Vigil.Server.Concurrency;
@@ -15,10 +17,6 @@ using Vigil.Server.Hosting.Http2;
 using Vigil.Server.Hosting.Observing;
 using Vigil.Server.Hosting.Pages;
 using Vigil.Server.Hosting.Transport;
-using Vigil.Server.Memory;
-using Vigil.Server.Node;
-using Vigil.Server.Node.Peers;
-using Vigil.Server.Node.Proofs;
 
 namespace Vigil.Server.Hosting;
 

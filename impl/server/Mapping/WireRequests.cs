@@ -1,5 +1,6 @@
 using Vigil.Api;
 using Vigil.Core;
+using Vigil.Replica;
 
 namespace Vigil.Server.Mapping;
 

@@ -1,6 +1,7 @@
 using Google.Protobuf.Collections;
 using Vigil.Api;
 using Vigil.Core;
+using Vigil.Replica;
 using Vigil.Seams;
 
 namespace Vigil.Server.Mapping;

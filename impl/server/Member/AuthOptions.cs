@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Vigil.Replica;
 using Vigil.Server.Auth;
 using Vigil.Server.Auth.Jwt;
 

@@ -1,12 +1,12 @@
 using Grpc.Core;
 using Vigil.Core;
-using Vigil.Server.Auth;
+using Vigil.Replica;
 using Vigil.Server.Auth.Jwt;
 
 namespace Vigil.Server;
 
-/// <summary>A <see cref="Replica"/> with etcd's services for clients.</summary>
-internal sealed class MemberAssembly : Replica
+/// <summary>A <see cref="ReplicaAssembly"/> with etcd's services for clients.</summary>
+internal sealed class MemberAssembly : ReplicaAssembly
 {
     /// <summary>Assembles a member. It does not serve requests or run background work yet.</summary>
     /// <param name="seams">The clock, the source of random numbers and the spawner.</param>

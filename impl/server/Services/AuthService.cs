@@ -1,8 +1,8 @@
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Api.Peers;
+using Vigil.Replica;
 using Vigil.Server.Auth;
-using Vigil.Server.Mapping;
 
 namespace Vigil.Server;
 

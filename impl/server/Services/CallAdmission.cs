@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Vigil.Api;
-using Vigil.Server.Mapping;
+using Vigil.Replica;
 using Vigil.Storage;
 
 namespace Vigil.Server;

@@ -1,6 +1,6 @@
 using Grpc.Core;
 using Vigil.Api;
-using Vigil.Server.Mapping;
+using Vigil.Replica;
 
 namespace Vigil.Server;
 

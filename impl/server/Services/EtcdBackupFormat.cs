@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using Google.Protobuf;
 using Vigil.Api.Peers;
 using Vigil.Core;
+using Vigil.Replica;
 using Vigil.Server.Bolt;
 using Vigil.Server.Mapping;
 

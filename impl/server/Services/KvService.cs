@@ -3,8 +3,8 @@ using Google.Protobuf.Collections;
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Core;
+using Vigil.Replica;
 using Vigil.Server.Mapping;
-using Vigil.Server.Memory;
 
 namespace Vigil.Server;
 

@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Core;
-using Vigil.Server.Auth;
+using Vigil.Replica;
 using Vigil.Server.Mapping;
 
 namespace Vigil.Server;

@@ -2,9 +2,8 @@ using System.Security.Cryptography;
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
+using Vigil.Replica;
 using Vigil.Server.Mapping;
-using Vigil.Server.Node;
-using Vigil.Server.Memory;
 
 namespace Vigil.Server;
 

@@ -1,4 +1,5 @@
 using Vigil.Core;
+using Vigil.Replica;
 using Vigil.Seams;
 
 namespace Vigil.Server;

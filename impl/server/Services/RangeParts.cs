@@ -1,5 +1,6 @@
 using Vigil.Api;
 using Vigil.Core;
+using Vigil.Replica;
 using Vigil.Server.Mapping;
 
 namespace Vigil.Server;

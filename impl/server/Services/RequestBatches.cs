@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Vigil.Api;
+using Vigil.Replica;
 
 namespace Vigil.Server;
 

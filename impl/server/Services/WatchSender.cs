@@ -1,9 +1,9 @@
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Core;
+using Vigil.Replica;
 using Vigil.Seams;
 using Vigil.Server.Mapping;
-using Vigil.Server.Memory;
 
 namespace Vigil.Server;
 

@@ -1,10 +1,8 @@
 using System.Runtime.ExceptionServices;
 using Grpc.Core;
 using Vigil.Api;
+using Vigil.Replica;
 using Vigil.Seams;
-using Vigil.Server.Auth;
-using Vigil.Server.Mapping;
-using Vigil.Server.Memory;
 
 namespace Vigil.Server;
 

@@ -1,8 +1,8 @@
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Core;
+using Vigil.Replica;
 using Vigil.Seams;
-using Vigil.Server.Auth;
 using Vigil.Server.Mapping;
 
 namespace Vigil.Server;

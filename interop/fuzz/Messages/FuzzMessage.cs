@@ -1,6 +1,6 @@
 using Google.Protobuf;
 using Vigil.Interop.Fuzz.Wire;
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine;
 
 namespace Vigil.Interop.Fuzz.Messages;
 

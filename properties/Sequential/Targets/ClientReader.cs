@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Vigil.Client;
 using Vigil.Model;
-using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Properties.Sequential.Targets;

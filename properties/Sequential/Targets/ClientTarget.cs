@@ -3,9 +3,8 @@ using Vigil.Client;
 using Vigil.Core;
 using Vigil.Model;
 using Vigil.Server;
-using Vigil.Sim.Harness.Clusters.Clients;
-using Vigil.Sim.Harness.Clusters.Servers;
-using Vigil.Sim.Harness.Suites.Targets;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Suites;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Properties.Sequential.Targets;

@@ -1,5 +1,5 @@
 using Vigil.Model;
-using Vigil.Sim.Harness.Suites.Targets;
+using Vigil.Sim.Suites;
 
 namespace Vigil.Properties.Sequential.Targets;
 

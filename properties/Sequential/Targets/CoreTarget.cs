@@ -1,7 +1,7 @@
 using Vigil.Core;
 using Vigil.Model;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Suites.Targets;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Suites;
 
 namespace Vigil.Properties.Sequential.Targets;
 

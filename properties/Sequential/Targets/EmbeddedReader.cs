@@ -1,6 +1,6 @@
 using Vigil.Embedded;
 using Vigil.Model;
-using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Properties.Sequential.Targets;

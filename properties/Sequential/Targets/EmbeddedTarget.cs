@@ -2,11 +2,10 @@ using Microsoft.Extensions.Time.Testing;
 using Vigil.Core;
 using Vigil.Embedded;
 using Vigil.Model;
-using Vigil.Server.Node;
-using Vigil.Sim.Engine.Disk;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Clusters.Embedded;
-using Vigil.Sim.Harness.Suites.Targets;
+using Vigil.Replica;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Suites;
 using Vigil.Sim.Testing;
 using Vigil.Storage;
 

@@ -1,6 +1,7 @@
 using Vigil.Client;
 using Vigil.Core;
 using Vigil.Properties.Threads.Stores;
+using Vigil.Replica;
 using Vigil.Seams.Hosting;
 using Vigil.Server;
 

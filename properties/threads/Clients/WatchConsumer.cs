@@ -1,6 +1,6 @@
 using Vigil.Client;
 using Vigil.Model;
-using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Harness;
 
 namespace Vigil.Properties.Threads.Clients;
 

@@ -4,7 +4,7 @@ using Vigil.Core;
 using Vigil.Embedded;
 using Vigil.Embedded.Hosting;
 using Vigil.Properties.Threads.Stores;
-using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Harness;
 
 namespace Vigil.Properties.Threads.Servers;
 

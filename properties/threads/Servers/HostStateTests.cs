@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
+using Vigil.Replica.Hosting;
 using Vigil.Server.Hosting;
 using Vigil.Server.Hosting.Http2;
 using Vigil.Server.Hosting.Tls;

@@ -1,13 +1,7 @@
 using Vigil.Api;
+using Vigil.Replica;
 using Vigil.Seams;
 using Vigil.Seams.Hosting;
-using Vigil.Server;
-using Vigil.Server.Auth;
-using Vigil.Server.Node.Leading;
-using Vigil.Server.Node.Machine;
-using Vigil.Server.Node.Members;
-using Vigil.Server.Node.Peers;
-using Vigil.Server.Node.Waiting;
 using Vigil.Storage;
 using static Vigil.Properties.Threads.Inputs;
 

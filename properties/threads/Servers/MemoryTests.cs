@@ -1,7 +1,7 @@
 using Vigil.Core;
+using Vigil.Replica;
 using Vigil.Seams;
 using Vigil.Server;
-using Vigil.Server.Memory;
 
 namespace Vigil.Properties.Threads.Servers;
 

@@ -1,13 +1,11 @@
 using Google.Protobuf;
 using Grpc.Core;
+using Vigil.Api.Peers;
 using Vigil.Core;
 using Vigil.Properties.Threads.Clients;
+using Vigil.Replica;
 using Vigil.Seams.Hosting;
 using Vigil.Server.Hosting.Observing;
-using Vigil.Api.Peers;
-using Vigil.Server.Node.Machine;
-using Vigil.Server.Node.Peers;
-using Vigil.Server.Starting;
 using Vigil.Storage;
 
 namespace Vigil.Properties.Threads.Servers;

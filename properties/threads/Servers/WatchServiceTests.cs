@@ -4,7 +4,7 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Properties.Threads.Clients;
 using Vigil.Server;
-using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Harness;
 
 namespace Vigil.Properties.Threads.Servers;
 

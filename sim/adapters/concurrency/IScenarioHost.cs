@@ -1,4 +1,4 @@
-using Vigil.Sim.Control;
+using Vigil.Sim.RaceFinder;
 
 namespace Vigil.Sim.Concurrency;
 

@@ -1,5 +1,5 @@
 using Vigil.Sim.Concurrency.Results;
-using Vigil.Sim.Control;
+using Vigil.Sim.RaceFinder;
 
 namespace Vigil.Sim.Concurrency;
 

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Vigil.Sim.Control;
+using Vigil.Sim.RaceFinder;
 
 namespace Vigil.Sim.Concurrency;
 

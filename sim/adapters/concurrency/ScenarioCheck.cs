@@ -1,6 +1,6 @@
 using Vigil.Sim.Concurrency.Results;
-using Vigil.Sim.Control;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
+using Vigil.Sim.RaceFinder;
 
 namespace Vigil.Sim.Concurrency;
 

@@ -1,5 +1,5 @@
-using Vigil.Sim.Control;
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine;
+using Vigil.Sim.RaceFinder;
 
 namespace Vigil.Sim.Concurrency;
 

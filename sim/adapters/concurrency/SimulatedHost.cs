@@ -2,7 +2,8 @@ using System.Diagnostics;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Vigil.Sim.Control;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
+using Vigil.Sim.RaceFinder;
 
 namespace Vigil.Sim.Concurrency;
 

@@ -1,6 +1,7 @@
 using System.Reflection;
 using FsCheck;
 using Microsoft.FSharp.Collections;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.FsCheck;

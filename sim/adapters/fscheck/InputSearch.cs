@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Reflection;
 using FsCheck;
 using Microsoft.FSharp.Collections;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.FsCheck;

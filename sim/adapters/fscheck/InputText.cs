@@ -1,6 +1,6 @@
 using FsCheck;
 using Microsoft.FSharp.Collections;
-using Vigil.Sim.Testing;
+using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.FsCheck;
 

@@ -1,8 +1,8 @@
 using System.Reflection;
 using FsCheck;
 using Microsoft.FSharp.Core;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Testing;
-using Vigil.Sim.Testing.Hosting;
 using Arguments = Microsoft.FSharp.Collections.FSharpList<object>;
 
 namespace Vigil.Sim.FsCheck;

@@ -1,6 +1,6 @@
 using System.Reflection;
 using FsCheck.Xunit;
-using Vigil.Sim.Testing.Hosting;
+using Vigil.Sim.Engine;
 using Xunit.Sdk;
 
 namespace Vigil.Sim.FsCheck;

@@ -1,12 +1,12 @@
 using System.Reflection;
 using FsCheck;
 using FsCheck.Xunit;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Engine.Schedules;
 using Vigil.Sim.Testing;
-using Vigil.Sim.Testing.Hosting;
 using Xunit;
 using Xunit.Sdk;
-using static Vigil.Sim.Testing.FailureSections;
+using static Vigil.Sim.Engine.FailureSections;
 
 namespace Vigil.Sim.FsCheck;
 

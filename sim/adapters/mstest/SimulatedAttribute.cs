@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using Vigil.Sim.Control;
-using Vigil.Sim.Control.Runners;
+using Vigil.Sim.RaceFinder;
 using Vigil.Sim.Strategies;
 
 namespace Vigil.Simulation.MSTest;

@@ -4,7 +4,7 @@ using NUnit.Framework.Internal;
 using NUnit.Framework.Internal.Builders;
 using NUnit.Framework.Internal.Commands;
 using Vigil.Sim.Control;
-using Vigil.Sim.Control.Runners;
+using Vigil.Sim.RaceFinder;
 using Vigil.Sim.Strategies;
 
 namespace Vigil.Simulation.NUnit;

@@ -2,6 +2,7 @@ using TUnit.Core;
 using TUnit.Core.Exceptions;
 using TUnit.Core.Interfaces;
 using Vigil.Sim.Control;
+using Vigil.Sim.RaceFinder;
 using Vigil.Sim.Strategies;
 
 namespace Vigil.Simulation.TUnit;

@@ -1,5 +1,4 @@
-using Vigil.Sim.Control;
-using Vigil.Sim.Control.Runners;
+using Vigil.Sim.RaceFinder;
 using Xunit.Abstractions;
 using Xunit.Sdk;
 

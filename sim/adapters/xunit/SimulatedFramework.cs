@@ -1,5 +1,5 @@
 using System.Reflection;
-using Vigil.Sim.Control;
+using Vigil.Sim.RaceFinder;
 using Xunit;
 using Xunit.Abstractions;
 using Xunit.Sdk;

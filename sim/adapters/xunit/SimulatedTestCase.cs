@@ -1,5 +1,5 @@
 using System.ComponentModel;
-using Vigil.Sim.Control;
+using Vigil.Sim.RaceFinder;
 using Xunit.Abstractions;
 using Xunit.Sdk;
 

@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Vigil.Sim.Control;
+using Vigil.Sim.RaceFinder;
 using Vigil.Sim.Strategies;
 using Xunit;
 using Xunit.v3;

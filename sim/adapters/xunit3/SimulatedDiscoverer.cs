@@ -1,5 +1,4 @@
-using Vigil.Sim.Control;
-using Vigil.Sim.Control.Runners;
+using Vigil.Sim.RaceFinder;
 using Xunit;
 using Xunit.Sdk;
 using Xunit.v3;

@@ -1,6 +1,6 @@
 using System.ComponentModel;
 using System.Reflection;
-using Vigil.Sim.Control;
+using Vigil.Sim.RaceFinder;
 using Xunit;
 using Xunit.v3;
 

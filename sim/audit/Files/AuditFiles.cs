@@ -1,8 +1,6 @@
-using Vigil.Sim.Audit.Rounds;
-using Vigil.Sim.Audit.Stories;
-using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Audit.Files;
+namespace Vigil.Sim.Audit;
 
 /// <summary>Stores the findings of an audit. It never overwrites existing files.</summary>
 internal sealed class AuditFiles

@@ -1,10 +1,8 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Audit.Files;
+namespace Vigil.Sim.Audit;
 
 /// <summary>Writes a history as JSON: the violations, and every call, response and event in order.</summary>
 internal static class HistoryFile

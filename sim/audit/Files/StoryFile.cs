@@ -1,9 +1,8 @@
-using Vigil.Sim.Audit.Stories;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace Vigil.Sim.Audit.Files;
+namespace Vigil.Sim.Audit;
 
 /// <summary>Serializes stories as human-readable JSON that can be edited.</summary>
 internal static class StoryFile

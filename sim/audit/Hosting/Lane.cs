@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using Vigil.Seams;
-using Vigil.Sim.Harness.Checks.History;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Audit.Hosting;
+namespace Vigil.Sim.Audit;
 
 /// <summary>A single thread that runs all asynchronous code of a round.</summary>
 /// <remarks>

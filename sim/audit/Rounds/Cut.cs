@@ -1,8 +1,4 @@
-using Vigil.Sim.Audit.Servers;
-using Vigil.Sim.Audit.Stories;
-using Vigil.Sim.Audit.Wires;
-
-namespace Vigil.Sim.Audit.Rounds;
+namespace Vigil.Sim.Audit;
 
 /// <summary>Maps network faults to the links that they affect.</summary>
 /// <param name="servers">The servers with the links.</param>

@@ -1,9 +1,7 @@
 using Grpc.Core;
-using Vigil.Sim.Audit.Servers;
-using Vigil.Sim.Audit.Stories;
-using Vigil.Sim.Harness.Checks.History;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Audit.Rounds;
+namespace Vigil.Sim.Audit;
 
 /// <summary>Injects the faults of a story into the servers, and heals them.</summary>
 /// <param name="story">The story.</param>

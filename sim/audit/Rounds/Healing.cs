@@ -1,7 +1,6 @@
-using Vigil.Sim.Audit.Servers;
-using Vigil.Sim.Harness.Checks.History;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Audit.Rounds;
+namespace Vigil.Sim.Audit;
 
 /// <summary>The end of a round, after all faults: final writes that every live watch must receive.</summary>
 internal sealed class Healing(

@@ -1,7 +1,7 @@
 using Vigil.Model;
-using Vigil.Sim.Harness.Checks.History;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Audit.Rounds;
+namespace Vigil.Sim.Audit;
 
 /// <summary>
 /// The simplest check, independent of the oracle: a watch from the first revision must deliver every acknowledged

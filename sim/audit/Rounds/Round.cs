@@ -1,11 +1,7 @@
 using Vigil.Model;
-using Vigil.Sim.Audit.Hosting;
-using Vigil.Sim.Audit.Servers;
-using Vigil.Sim.Audit.Stories;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Audit.Rounds;
+namespace Vigil.Sim.Audit;
 
 /// <summary>One round of an audit: runs a story, heals all faults, and checks what the clients observed.</summary>
 internal sealed class Round

@@ -1,15 +1,9 @@
 using Grpc.Net.Client;
 using Vigil.Client;
 using Vigil.Client.Hosting;
-using Vigil.Sim.Audit.Hosting;
-using Vigil.Sim.Audit.Servers;
-using Vigil.Sim.Audit.Stories;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Clients;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Audit.Rounds;
+namespace Vigil.Sim.Audit;
 
 /// <summary>The clients of a round: the simulator's clients over real connections.</summary>
 internal sealed class RoundClients : IAsyncDisposable

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Audit.Rounds;
+namespace Vigil.Sim.Audit;
 
 /// <summary>How rounds are judged.</summary>
 internal sealed record RoundOptions

@@ -1,8 +1,6 @@
-using Vigil.Sim.Audit.Stories;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Audit.Rounds;
+namespace Vigil.Sim.Audit;
 
 /// <summary>The result of a round.</summary>
 /// <param name="Story">The story that was run.</param>
@@ -41,8 +39,8 @@ internal sealed record RoundResult(
         : Violations.Any(violation => violation.Law.Name == law
             || (IsMissingEventLaw(law) && IsMissingEventLaw(violation.Law.Name)));
 
-    private static bool IsMissingEventLaw(string law) => law is nameof(Harness.Checks.Oracle.Law.Reliable)
-        or nameof(Harness.Checks.Oracle.Law.Convergence);
+    private static bool IsMissingEventLaw(string law) => law is nameof(Harness.Law.Reliable)
+        or nameof(Harness.Law.Convergence);
 
     /// <summary>The name of the first broken law; empty when there is none.</summary>
     public string Law => Violations.Count > 0 ? Violations[0].Law.Name : Complaints.Count > 0 ? NoLaw : "";

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net;
 
-namespace Vigil.Sim.Audit.Servers;
+namespace Vigil.Sim.Audit;
 
 /// <summary>Parses and formats addresses.</summary>
 internal static class Addresses

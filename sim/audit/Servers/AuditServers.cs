@@ -1,10 +1,8 @@
 using Grpc.Core;
 using Vigil.Client;
 using Vigil.Client.Hosting;
-using Vigil.Sim.Audit.Stories;
-using Vigil.Sim.Audit.Wires;
 
-namespace Vigil.Sim.Audit.Servers;
+namespace Vigil.Sim.Audit;
 
 /// <summary>
 /// The members under audit, with operator access to them and the links through which clients reach them.

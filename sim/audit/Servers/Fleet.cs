@@ -1,6 +1,4 @@
-using Vigil.Sim.Audit.Wires;
-
-namespace Vigil.Sim.Audit.Servers;
+namespace Vigil.Sim.Audit;
 
 /// <summary>A cluster of real processes on this machine. Each member has its own directory and log.</summary>
 internal sealed class Fleet : AuditServers

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Audit.Servers;
+namespace Vigil.Sim.Audit;
 
 /// <summary>Describes the members of a <see cref="Fleet"/>.</summary>
 /// <param name="Program">The program that each member runs.</param>

@@ -1,7 +1,7 @@
 using CliWrap;
 using CliWrap.Buffered;
 
-namespace Vigil.Sim.Audit.Servers;
+namespace Vigil.Sim.Audit;
 
 /// <summary>
 /// A member's own file system in an image file. Freezing it blocks all writes, as on a disk that hangs.

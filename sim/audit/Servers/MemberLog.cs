@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Audit.Servers;
+namespace Vigil.Sim.Audit;
 
 /// <summary>A member's log file, with notifications for lines that are waited for. Thread-safe.</summary>
 /// <param name="path">The path of the file; new lines are appended.</param>

@@ -1,6 +1,6 @@
 using System.ComponentModel;
 
-namespace Vigil.Sim.Audit.Servers;
+namespace Vigil.Sim.Audit;
 
 /// <summary>A real member. Its addresses, data directory and log outlive each of its processes.</summary>
 /// <param name="options">The program to run, and the directory for the log file.</param>

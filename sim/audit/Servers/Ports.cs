@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace Vigil.Sim.Audit.Servers;
+namespace Vigil.Sim.Audit;
 
 /// <summary>Assigns ports to members, which keep them across restarts. Thread-safe.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using Grpc.Core;
 
-namespace Vigil.Sim.Audit.Servers;
+namespace Vigil.Sim.Audit;
 
 /// <summary>Members that were started outside the audit. Their store must be empty when a round begins.</summary>
 internal sealed class RunningServers(IReadOnlyList<string> urls) : AuditServers(urls)

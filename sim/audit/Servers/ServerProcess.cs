@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 
-namespace Vigil.Sim.Audit.Servers;
+namespace Vigil.Sim.Audit;
 
 /// <summary>The process of a real server. Disposing the object kills the process and its children.</summary>
 internal sealed class ServerProcess : IDisposable

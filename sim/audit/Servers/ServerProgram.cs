@@ -3,9 +3,8 @@ using System.Diagnostics;
 using System.Globalization;
 using CliWrap;
 using CliWrap.Buffered;
-using Vigil.Sim.Audit.Stories;
 
-namespace Vigil.Sim.Audit.Servers;
+namespace Vigil.Sim.Audit;
 
 /// <summary>A server program that speaks etcd's protocol, and how to start its members.</summary>
 /// <param name="Name">The name for reports.</param>

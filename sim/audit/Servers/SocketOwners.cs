@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Vigil.Sim.Audit.Servers;
+namespace Vigil.Sim.Audit;
 
 /// <summary>
 /// Determines which process owns a connection from the kernel's tables, because members do not identify themselves

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Audit.Stories;
+namespace Vigil.Sim.Audit;
 
 /// <summary>A fault or an operator's action.</summary>
 /// <param name="Kind">The kind.</param>

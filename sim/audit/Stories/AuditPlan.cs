@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Audit.Stories;
+namespace Vigil.Sim.Audit;
 
 /// <summary>The scripts and faults of one round. The result also depends on timing.</summary>
 /// <param name="Members">The number of members; at least 1.</param>

@@ -1,6 +1,6 @@
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Audit.Stories;
+namespace Vigil.Sim.Audit;
 
 /// <summary>Draws the stories of an audit. Equal seeds draw equal stories.</summary>
 internal static class AuditPlanGenerator

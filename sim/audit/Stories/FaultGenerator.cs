@@ -1,6 +1,6 @@
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Audit.Stories;
+namespace Vigil.Sim.Audit;
 
 /// <summary>Draws the faults of a round.</summary>
 /// <param name="random">The source of random numbers.</param>

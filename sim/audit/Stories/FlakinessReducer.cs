@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Audit.Stories;
+namespace Vigil.Sim.Audit;
 
 /// <summary>
 /// Makes a story fail more reliably. Small stories depend on timing, and often only lack a pause in the right place.

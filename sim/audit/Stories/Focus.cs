@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Audit.Stories;
+namespace Vigil.Sim.Audit;
 
 /// <summary>The area that an audit focuses on, which determines the clients, settings and faults.</summary>
 internal enum Focus

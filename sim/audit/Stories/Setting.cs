@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Audit.Stories;
+namespace Vigil.Sim.Audit;
 
 /// <summary>The settings of members for which testing needs values other than the defaults.</summary>
 internal enum Setting

@@ -1,6 +1,6 @@
-using static Vigil.Sim.Audit.Stories.AuditFault;
+using static Vigil.Sim.Audit.AuditFault;
 
-namespace Vigil.Sim.Audit.Stories;
+namespace Vigil.Sim.Audit;
 
 /// <summary>Draws the stories of <see cref="Focus.Soak"/>.</summary>
 internal static class SoakPlans

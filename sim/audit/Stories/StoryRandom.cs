@@ -1,6 +1,6 @@
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Audit.Stories;
+namespace Vigil.Sim.Audit;
 
 /// <summary>
 /// The source of random numbers for stories. It uses the simulator's own generator, so that a seed always draws the

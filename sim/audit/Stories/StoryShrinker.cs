@@ -1,5 +1,4 @@
-using Vigil.Sim.Audit.Files;
-namespace Vigil.Sim.Audit.Stories;
+namespace Vigil.Sim.Audit;
 
 /// <summary>
 /// Minimizes a story that breaks a law by running smaller variants. A variant only counts if it fails in enough of

@@ -1,6 +1,6 @@
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Audit.Stories;
+namespace Vigil.Sim.Audit;
 
 /// <summary>Generates smaller variants of a story, starting with the largest reductions.</summary>
 internal static class StoryShrinks

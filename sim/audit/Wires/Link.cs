@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Audit.Wires;
+namespace Vigil.Sim.Audit;
 
 /// <summary>
 /// One direction of all connections between two endpoints, which can be slowed or stalled. Thread-safe.

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Audit.Wires;
+namespace Vigil.Sim.Audit;
 
 /// <summary>The links between clients and members, by the names of their endpoints. Thread-safe.</summary>
 internal sealed class Links(TimeProvider time)

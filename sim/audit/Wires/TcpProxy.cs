@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace Vigil.Sim.Audit.Wires;
+namespace Vigil.Sim.Audit;
 
 /// <summary>A TCP proxy in front of a server that forwards data through links. Thread-safe.</summary>
 internal sealed class TcpProxy : IDisposable

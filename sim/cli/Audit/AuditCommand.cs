@@ -1,10 +1,8 @@
 using System.CommandLine;
 using System.Globalization;
 using Vigil.Sim.Audit;
-using Vigil.Sim.Audit.Files;
-using Vigil.Sim.Audit.Stories;
 
-namespace Vigil.Sim.Cli.Audit;
+namespace Vigil.Sim.Cli;
 
 /// <summary>
 /// <c>sim audit</c>: runs the simulator's clients and laws against real servers that speak etcd's protocol.

@@ -1,12 +1,8 @@
 using System.CommandLine;
 using System.Globalization;
 using Vigil.Sim.Audit;
-using Vigil.Sim.Audit.Files;
-using Vigil.Sim.Audit.Rounds;
-using Vigil.Sim.Audit.Servers;
-using Vigil.Sim.Audit.Stories;
 
-namespace Vigil.Sim.Cli.Audit;
+namespace Vigil.Sim.Cli;
 
 /// <summary><c>sim audit diff</c>: sends the same calls to two servers and compares the responses.</summary>
 internal static class AuditDiffCommand

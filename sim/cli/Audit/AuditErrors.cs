@@ -1,6 +1,6 @@
 using Vigil.Sim.Audit;
 
-namespace Vigil.Sim.Cli.Audit;
+namespace Vigil.Sim.Cli;
 
 /// <summary>Error handling for the audit commands.</summary>
 internal static class AuditErrors

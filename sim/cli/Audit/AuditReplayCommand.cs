@@ -1,10 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
 using Vigil.Sim.Audit;
-using Vigil.Sim.Audit.Files;
-using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Cli.Audit;
+namespace Vigil.Sim.Cli;
 
 /// <summary><c>sim audit replay</c>: replays a story several times on any server.</summary>
 internal static class AuditReplayCommand

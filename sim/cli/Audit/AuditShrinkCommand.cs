@@ -1,10 +1,7 @@
 using System.CommandLine;
 using Vigil.Sim.Audit;
-using Vigil.Sim.Audit.Files;
-using Vigil.Sim.Audit.Rounds;
-using Vigil.Sim.Audit.Stories;
 
-namespace Vigil.Sim.Cli.Audit;
+namespace Vigil.Sim.Cli;
 
 /// <summary><c>sim audit shrink</c>: minimizes a story.</summary>
 internal static class AuditShrinkCommand

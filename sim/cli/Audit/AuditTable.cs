@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using Vigil.Sim.Audit;
 
-namespace Vigil.Sim.Cli.Audit;
+namespace Vigil.Sim.Cli;
 
 /// <summary>Formats the results of an audit.</summary>
 internal static class AuditTable

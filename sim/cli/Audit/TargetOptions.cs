@@ -1,11 +1,9 @@
 using System.CommandLine;
 using Vigil.Seams.Hosting;
 using Vigil.Sim.Audit;
-using Vigil.Sim.Audit.Rounds;
-using Vigil.Sim.Audit.Servers;
-using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Cli.Audit;
+namespace Vigil.Sim.Cli;
 
 /// <summary>The options that select the server to audit, shared by all audit commands.</summary>
 internal static class TargetOptions

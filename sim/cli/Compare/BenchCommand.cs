@@ -1,11 +1,12 @@
 using System.CommandLine;
 using System.Globalization;
-using Vigil.Sim.Harness.Search;
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Compare;
+namespace Vigil.Sim.Cli;
 
 /// <summary>
 /// <c>sim bench</c>: measures the speed of both schedulers, on one server and on a cluster.

@@ -1,10 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
 using Spectre.Console;
-using Vigil.Sim.Cli.Compare.Programs;
-using Vigil.Sim.Strategies;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Cli.Compare;
+namespace Vigil.Sim.Cli;
 
 /// <summary>
 /// <c>sim compare</c>: compares how many executions each strategy needs to find the bugs of small programs.

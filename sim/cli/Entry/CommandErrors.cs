@@ -3,7 +3,7 @@ using System.CommandLine.Parsing;
 using System.Globalization;
 using Vigil.Cli;
 
-namespace Vigil.Sim.Cli.Entry;
+namespace Vigil.Sim.Cli;
 
 /// <summary>Explains what is wrong with a command line, in the user's words.</summary>
 internal static class CommandErrors

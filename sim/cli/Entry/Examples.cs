@@ -1,6 +1,6 @@
 using System.CommandLine;
 
-namespace Vigil.Sim.Cli.Entry;
+namespace Vigil.Sim.Cli;
 
 /// <summary>Adds examples to the help of commands.</summary>
 internal static class Examples

@@ -1,8 +1,6 @@
 using Spectre.Console;
 using Vigil.Cli;
 using Vigil.Sim.Cli;
-using Vigil.Sim.Cli.Entry;
-using Vigil.Sim.Cli.Mutation;
 
 PortableConsole.Configure();
 if (OperatingSystem.IsWindows())

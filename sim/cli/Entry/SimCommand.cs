@@ -1,19 +1,8 @@
 using System.CommandLine;
 using Vigil.Cli;
-using Vigil.Sim.Cli.Audit;
-using Vigil.Sim.Cli.Compare;
-using Vigil.Sim.Cli.Exhaust;
-using Vigil.Sim.Cli.EtcdBugs;
-using Vigil.Sim.Cli.Mutation;
-using Vigil.Sim.Cli.RaceFinder;
-using Vigil.Sim.Cli.Run;
-using Vigil.Sim.Cli.Score;
-using Vigil.Sim.Cli.Sweeps;
-using Vigil.Sim.Engine.Determinism;
-using Vigil.Sim.Testing;
-using Vigil.Sim.Testing.Hosting;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Cli.Entry;
+namespace Vigil.Sim.Cli;
 
 /// <summary>The root command.</summary>
 internal static class SimCommand

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Cli.Entry;
+namespace Vigil.Sim.Cli;
 
 /// <summary>Expands wildcards in the names of JSON files, which the shells of Windows leave to the program.</summary>
 internal static class Wildcards

@@ -1,10 +1,9 @@
 using System.CommandLine;
-using Vigil.Sim.Cli.Mutation;
-using Vigil.Sim.Harness.Mutation.Etcd;
-using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.EtcdBugs;
+namespace Vigil.Sim.Cli;
 
 /// <summary>
 /// <c>sim etcd-bugs</c>: measures how quickly bugs that etcd once had are found when they are reintroduced here.

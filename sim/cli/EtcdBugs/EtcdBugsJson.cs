@@ -1,9 +1,7 @@
 using System.Text.Json;
-using Vigil.Sim.Cli.Mutation;
-using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Mutation.Etcd;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.EtcdBugs;
+namespace Vigil.Sim.Cli;
 
 /// <summary>Formats exhibits and search results as JSON with a final newline.</summary>
 internal static class EtcdBugsJson

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
-using Vigil.Sim.Harness.Mutation.Etcd;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.EtcdBugs;
+namespace Vigil.Sim.Cli;
 
 /// <summary>Formats the exhibits and their stories as Markdown.</summary>
 internal static class EtcdBugsList

@@ -1,14 +1,11 @@
 using System.Globalization;
 using Spectre.Console;
-using Vigil.Sim.Cli.Compare;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Strategies;
-using Vigil.Sim.Strategies.Estimates;
-using Vigil.Sim.Strategies.Exhaust;
+using Vigil.Sim.Suites;
 
-namespace Vigil.Sim.Cli.Exhaust;
+namespace Vigil.Sim.Cli;
 
 /// <summary>Compares estimates with the actual values in a scope whose classes are all known.</summary>
 internal static class EstimateTable

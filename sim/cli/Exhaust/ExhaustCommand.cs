@@ -1,15 +1,13 @@
 using System.CommandLine;
 using System.Globalization;
-using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.ModelChecking;
-using Vigil.Sim.Harness.ModelChecking.Watches;
-using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Harness.Suites.Raft.Exhaust;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
+using Vigil.Sim.ModelChecker;
 using Vigil.Sim.Strategies;
-using Vigil.Sim.Strategies.Exhaust;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Exhaust;
+namespace Vigil.Sim.Cli;
 
 /// <summary><c>sim exhaust</c>: explores every state or every interleaving of small scopes.</summary>
 internal static class ExhaustCommand

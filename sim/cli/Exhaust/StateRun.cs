@@ -1,11 +1,10 @@
 using System.Globalization;
-using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.ModelChecking;
-using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Harness.Suites.Raft.Exhaust;
+using Vigil.Sim.Harness;
+using Vigil.Sim.ModelChecker;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Exhaust;
+namespace Vigil.Sim.Cli;
 
 /// <summary>The part of <c>exhaust</c> that searches the states of a scope, and prints the result.</summary>
 /// <param name="scope">The scope.</param>

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Vigil.Sim.Cli.Mutation;
+namespace Vigil.Sim.Cli;
 
 /// <summary>
 /// The folder of the assemblies with the deliberate bugs. An installed program has it; in a clone, it is built when it

@@ -1,8 +1,8 @@
 using System.Runtime.Loader;
 using System.Text.RegularExpressions;
-using Vigil.Sim.Harness.Instrumentation;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Cli.Mutation;
+namespace Vigil.Sim.Cli;
 
 /// <summary>
 /// Runs this program with the assemblies that have the deliberate bugs, or that record their branches. What ships

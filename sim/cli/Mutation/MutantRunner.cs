@@ -1,13 +1,9 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Schedules;
-using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Mutation.Etcd;
-using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Harness.Search;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Mutation;
+namespace Vigil.Sim.Cli;
 
 /// <summary>Searches for deliberate bugs, and measures how soon each is found and how small its story gets.</summary>
 /// <param name="strategies">The strategies. Only failures that the first one finds are shrunk.</param>

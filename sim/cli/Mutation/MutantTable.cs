@@ -1,8 +1,8 @@
 using System.Globalization;
 using Spectre.Console;
-using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Mutation;
+namespace Vigil.Sim.Cli;
 
 /// <summary>Formats the results of searches for seeded bugs as a Markdown table.</summary>
 internal static class MutantTable

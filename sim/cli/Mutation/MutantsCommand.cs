@@ -1,10 +1,10 @@
 using System.CommandLine;
-using Vigil.Sim.Engine.Schedules;
-using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Mutation;
+namespace Vigil.Sim.Cli;
 
 /// <summary>
 /// <c>sim bugs</c>: measures how long it takes to detect each mutant, and how small its story becomes.

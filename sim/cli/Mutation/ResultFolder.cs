@@ -1,10 +1,8 @@
 using System.Text.Json;
-using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Harness.Reports.Explain;
-using Vigil.Sim.Testing.Explain;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Mutation;
+namespace Vigil.Sim.Cli;
 
 /// <summary>
 /// The output directory of <c>etcd-bugs</c>: the results of all searches, the shrunk schedule and the page of each

@@ -1,12 +1,10 @@
 using System.Collections.Concurrent;
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Engine.Schedules;
-using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Mutation;
+namespace Vigil.Sim.Cli;
 
 /// <summary><c>bugs --refresh</c>: records stored schedules again after the code has changed.</summary>
 internal static class ScheduleRefresh

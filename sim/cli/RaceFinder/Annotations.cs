@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Vigil.Sim.Cli.RaceFinder;
+namespace Vigil.Sim.Cli;
 
 /// <summary>Writes the commands by which GitHub Actions shows a verdict beside the code.</summary>
 internal static partial class Annotations

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
-using Vigil.Sim.Control;
+using Vigil.Sim.RaceFinder;
 
-namespace Vigil.Sim.Cli.RaceFinder;
+namespace Vigil.Sim.Cli;
 
 /// <summary>The tests that are known to fail, so that only new failures fail a run.</summary>
 internal sealed partial class Baseline

@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Vigil.Sim.Control;
 
-namespace Vigil.Sim.Cli.RaceFinder;
+namespace Vigil.Sim.Cli;
 
 /// <summary><c>sim check MyTests.dll</c>: tells for each test whether it can be searched.</summary>
 internal static class CheckCommand

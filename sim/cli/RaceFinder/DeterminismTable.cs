@@ -1,7 +1,8 @@
 using System.Globalization;
 using Vigil.Sim.Control;
+using Vigil.Sim.RaceFinder;
 
-namespace Vigil.Sim.Cli.RaceFinder;
+namespace Vigil.Sim.Cli;
 
 /// <summary>Reports how many executions of a user's tests are identical in every process.</summary>
 internal static class DeterminismTable

@@ -3,7 +3,7 @@ using System.Text;
 using System.Xml;
 using System.Xml.Linq;
 
-namespace Vigil.Sim.Cli.RaceFinder;
+namespace Vigil.Sim.Cli;
 
 /// <summary>Writes the verdicts of tests as JUnit XML, which CI servers show.</summary>
 internal static class JUnitFile

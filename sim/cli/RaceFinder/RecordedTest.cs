@@ -1,11 +1,11 @@
 using Vigil.Sim.Control;
-using Vigil.Sim.Control.Workers;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Engine.Schedules;
 using Vigil.Sim.Framework;
+using Vigil.Sim.RaceFinder;
 using Vigil.Sim.Testing;
-using Vigil.Sim.Testing.Hosting;
 
-namespace Vigil.Sim.Cli.RaceFinder;
+namespace Vigil.Sim.Cli;
 
 /// <summary>What the replay of a test does besides.</summary>
 internal enum ReplayMode

@@ -1,14 +1,12 @@
 using System.CommandLine;
 using Vigil.Sim.Control;
-using Vigil.Sim.Control.Races;
-using Vigil.Sim.Control.Runners;
-using Vigil.Sim.Control.Workers;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Engine.Schedules;
-using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Framework;
+using Vigil.Sim.RaceFinder;
 using Vigil.Sim.Strategies;
 
-namespace Vigil.Sim.Cli.RaceFinder;
+namespace Vigil.Sim.Cli;
 
 /// <summary><c>sim run MyTests.dll</c>: runs a user's unmodified tests, each under many schedules.</summary>
 internal static class RunTests
@@ -269,7 +267,7 @@ internal static class RunTests
     private static List<string> Select(ControlledTests tests, string filter) =>
     [
         .. SelectBySettings(tests).Select(static test => test.Name)
-            .Where(name => name.Contains(TestAssembly.OnOneLine(filter), StringComparison.OrdinalIgnoreCase)),
+            .Where(name => name.Contains(LoadedTests.OnOneLine(filter), StringComparison.OrdinalIgnoreCase)),
     ];
 
     /// <summary>Reads the options of the search; null, after an error message, when one is invalid.</summary>

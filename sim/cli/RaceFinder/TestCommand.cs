@@ -1,13 +1,11 @@
 using System.CommandLine;
 using System.Globalization;
 using Vigil.Cli;
-using Vigil.Sim.Control;
-using Vigil.Sim.Control.Runners;
-using Vigil.Sim.Control.Workers;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
+using Vigil.Sim.RaceFinder;
 using Vigil.Sim.Strategies;
 
-namespace Vigil.Sim.Cli.RaceFinder;
+namespace Vigil.Sim.Cli;
 
 /// <summary><c>sim test</c>: builds a project or a solution and searches its tests, as a team does in CI.</summary>
 internal static class TestCommand

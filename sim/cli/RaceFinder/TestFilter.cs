@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
-using Vigil.Sim.Control.Workers;
+using Vigil.Sim.RaceFinder;
 
-namespace Vigil.Sim.Cli.RaceFinder;
+namespace Vigil.Sim.Cli;
 
 /// <summary>
 /// Reads the filters of <c>dotnet test</c>: conditions such as <c>Name~Cache</c> or <c>Category!=Slow</c>, joined by

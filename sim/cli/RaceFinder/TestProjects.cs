@@ -6,7 +6,7 @@ using CliWrap;
 using CliWrap.Buffered;
 using Vigil.Sim.Control;
 
-namespace Vigil.Sim.Cli.RaceFinder;
+namespace Vigil.Sim.Cli;
 
 /// <summary>A built assembly of tests.</summary>
 /// <param name="Path">Its path.</param>

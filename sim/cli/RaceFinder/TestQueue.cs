@@ -1,10 +1,10 @@
 using System.Globalization;
 using Spectre.Console;
 using Vigil.Sim.Control;
-using Vigil.Sim.Control.Workers;
-using Vigil.Sim.Testing;
+using Vigil.Sim.Engine;
+using Vigil.Sim.RaceFinder;
 
-namespace Vigil.Sim.Cli.RaceFinder;
+namespace Vigil.Sim.Cli;
 
 /// <summary>
 /// Searches several tests at once, and prints each verdict when it is there, above a line of progress.

@@ -1,9 +1,9 @@
 using System.CommandLine;
 using Vigil.Sim.Control;
-using Vigil.Sim.Control.Workers;
+using Vigil.Sim.RaceFinder;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Cli.RaceFinder;
+namespace Vigil.Sim.Cli;
 
 /// <summary>Searches the chosen tests of some assemblies, and reports the results in all forms.</summary>
 /// <param name="parsed">The command line, with the number of workers and the forms of the results.</param>

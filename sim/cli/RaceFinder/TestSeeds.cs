@@ -1,10 +1,9 @@
 using Vigil.Sim.Control;
-using Vigil.Sim.Control.Workers;
-using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Testing;
-using Vigil.Sim.Testing.Hosting;
+using Vigil.Sim.Engine;
+using Vigil.Sim.RaceFinder;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.RaceFinder;
+namespace Vigil.Sim.Cli;
 
 /// <summary>Writes the commands that bring the failures of a search of tests back from their seeds.</summary>
 /// <param name="Tests">The assembly.</param>

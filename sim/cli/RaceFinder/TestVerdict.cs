@@ -1,7 +1,7 @@
-using Vigil.Sim.Control;
-using Vigil.Sim.Testing.Hosting;
+using Vigil.Sim.Engine;
+using Vigil.Sim.RaceFinder;
 
-namespace Vigil.Sim.Cli.RaceFinder;
+namespace Vigil.Sim.Cli;
 
 /// <summary>How the search of a test has ended.</summary>
 internal enum Outcome

@@ -2,10 +2,10 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Vigil.Sim.Harness.Reports;
-using static Vigil.Sim.Testing.FailureSections;
+using Vigil.Sim.Sweeps;
+using static Vigil.Sim.Engine.FailureSections;
 
-namespace Vigil.Sim.Cli.RaceFinder;
+namespace Vigil.Sim.Cli;
 
 /// <summary>The formats of <c>--output</c>.</summary>
 internal enum TestsFormat

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Cli.RaceFinder;
+namespace Vigil.Sim.Cli;
 
 /// <summary>Divides the time of a run among its tests. Time that a test does not use goes to later tests.</summary>
 /// <remarks>

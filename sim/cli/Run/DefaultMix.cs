@@ -1,9 +1,9 @@
-using Vigil.Sim.Harness.Search;
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Run;
+namespace Vigil.Sim.Cli;
 
 /// <summary>The searches that <c>run</c> makes if no option selects one kind of execution.</summary>
 internal static class DefaultMix

@@ -1,14 +1,11 @@
 using System.CommandLine;
 using System.Globalization;
-using Vigil.Sim.Cli.RaceFinder;
-using Vigil.Sim.Control.Workers;
-using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Harness.Reports.Explain;
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Testing;
-using Vigil.Sim.Testing.Explain;
+using Vigil.Sim.Engine;
+using Vigil.Sim.RaceFinder;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Run;
+namespace Vigil.Sim.Cli;
 
 /// <summary><c>sim explain</c>: replays a recorded execution and shows it as an HTML page.</summary>
 internal static class ExplainCommand

@@ -1,11 +1,10 @@
 using System.CommandLine;
 using System.Globalization;
-using Vigil.Sim.Harness.Search.Guided;
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Strategies;
-using Vigil.Sim.Testing;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Run;
+namespace Vigil.Sim.Cli;
 
 /// <summary><c>sim run --guided</c>: searches all suites, steered by the branches that they reach.</summary>
 internal static class GuidedRun

@@ -1,8 +1,8 @@
 using System.CommandLine;
-using Vigil.Sim.Harness.Search;
-using Vigil.Sim.Testing.Hosting;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Run;
+namespace Vigil.Sim.Cli;
 
 /// <summary>Applies <c>--step-seconds</c> to the executions of a command.</summary>
 internal static class HangReport

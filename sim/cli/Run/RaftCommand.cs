@@ -1,11 +1,10 @@
 using System.CommandLine;
-using Vigil.Sim.Cli.Mutation;
-using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Search;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Run;
+namespace Vigil.Sim.Cli;
 
 /// <summary><c>sim raft</c>: an alias of <c>run --suite Raft</c>, and of <c>bugs</c> for that suite.</summary>
 internal static class RaftCommand

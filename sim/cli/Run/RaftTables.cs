@@ -1,8 +1,7 @@
 using Spectre.Console;
-using Vigil.Sim.Cli.Sweeps;
-using Vigil.Sim.Harness.Suites.Raft;
+using Vigil.Sim.Suites;
 
-namespace Vigil.Sim.Cli.Run;
+namespace Vigil.Sim.Cli;
 
 /// <summary>The summary of a search of Raft alone.</summary>
 internal static class RaftTables

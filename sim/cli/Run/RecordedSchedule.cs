@@ -1,10 +1,10 @@
 using System.CommandLine;
 using System.Globalization;
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Engine.Schedules;
-using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Run;
+namespace Vigil.Sim.Cli;
 
 /// <summary>Replays schedule files; errors are reported on stderr.</summary>
 internal static class RecordedSchedule

@@ -1,12 +1,9 @@
 using System.CommandLine;
 using Vigil.Cli;
-using Vigil.Sim.Cli.RaceFinder;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Harness.Search;
-using Vigil.Sim.Strategies;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Run;
+namespace Vigil.Sim.Cli;
 
 /// <summary>
 /// <c>sim replay</c>: replays a recorded execution choice by choice, or searches for it in a different build; or runs

@@ -1,10 +1,10 @@
 using System.CommandLine;
 using Vigil.Cli;
-using Vigil.Sim.Cli.RaceFinder;
-using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Run;
+namespace Vigil.Sim.Cli;
 
 /// <summary><c>sim run</c>: sweeps the whole system and prints a summary or the story of a failure.</summary>
 internal static class RunCommand

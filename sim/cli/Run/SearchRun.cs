@@ -1,14 +1,11 @@
 using System.CommandLine;
 using System.Globalization;
-using Vigil.Sim.Cli.Sweeps;
-using Vigil.Sim.Harness.Search;
-using Vigil.Sim.Harness.Search.Sweeps;
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Harness.Workloads;
-using Vigil.Sim.Harness.Suites.Raft;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Run;
+namespace Vigil.Sim.Cli;
 
 /// <summary>Runs searches one after another, and prints the first failure or a summary.</summary>
 /// <param name="parsed">The command line.</param>

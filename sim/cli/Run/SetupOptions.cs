@@ -1,10 +1,11 @@
 using System.CommandLine;
 using Vigil.Cli;
-using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Run;
+namespace Vigil.Sim.Cli;
 
 /// <summary>The options of <c>run</c> and <c>replay --seed</c> that select what is simulated.</summary>
 internal static class SetupOptions

@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
-using Vigil.Sim.Engine.Schedules;
-using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Run;
+namespace Vigil.Sim.Cli;
 
 /// <summary><c>sim shrink</c>: minimizes a recorded failure; it can be interrupted and resumed.</summary>
 internal static class ShrinkCommand

@@ -1,9 +1,8 @@
 using System.Globalization;
-using Vigil.Sim.Cli.Sweeps;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Search.Sweeps;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Run;
+namespace Vigil.Sim.Cli;
 
 /// <summary>Says what a sweep has simulated, and how much it has checked of each of the watch's guarantees.</summary>
 internal static class WorkSummary

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Cli.Score;
+namespace Vigil.Sim.Cli;
 
 /// <summary>
 /// The list of equivalent mutants, which behave like the original or can't be distinguished from it by a simulation,

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Vigil.Sim.Cli.Score;
+namespace Vigil.Sim.Cli;
 
 /// <summary>The published mutation score, which samples are compared with.</summary>
 /// <param name="Killed">The number of detected mutants.</param>

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Vigil.Sim.Cli.Score;
+namespace Vigil.Sim.Cli;
 
 /// <summary>Generates the mutants and builds the program that contains them all.</summary>
 internal static class ScoreBuild

@@ -1,11 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Scoring;
-using Vigil.Sim.Harness.Search.Sweeps;
-using Vigil.Sim.Testing.Hosting;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Score;
+namespace Vigil.Sim.Cli;
 
 /// <summary>
 /// <c>sim score</c>: computes a mutation score, the share of generated source changes that the simulation detects.
@@ -214,7 +212,7 @@ internal static class ScoreCommand
             void OnResult(TrialResult result)
             {
                 Save(result);
-                survived += result.Verdict == Verdict.Survived ? 1 : 0;
+                survived += result.Verdict == TrialVerdict.Survived ? 1 : 0;
                 onProgress(++done, done - survived);
             }
         });
@@ -222,7 +220,7 @@ internal static class ScoreCommand
         if (!parsed.GetValue(NoUnitTests))
         {
             var left = ofShard.FindAll(mutant => !mutant.IsConcurrency && equivalents.ReasonOf(mutant) is null
-                && results[mutant.Id] is { Verdict: not Verdict.Killed, UnitTest: null });
+                && results[mutant.Id] is { Verdict: not TrialVerdict.Killed, UnitTest: null });
             new UnitTests(root, folder, limits, Step).Try(left, NoteUnitTest);
         }
 

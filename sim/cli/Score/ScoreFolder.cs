@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Vigil.Sim.Harness.Scoring;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Score;
+namespace Vigil.Sim.Cli;
 
 /// <summary>
 /// The output directory of a mutation score: the mutated sources, their build, the reach map and the results.

@@ -1,6 +1,6 @@
-using Vigil.Sim.Harness.Scoring;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Score;
+namespace Vigil.Sim.Cli;
 
 /// <summary>Formats a mutation score as a self-contained HTML page.</summary>
 internal static class ScorePage
@@ -26,7 +26,7 @@ internal static class ScorePage
             }
 
             var result = results[mutant.Id];
-            var reason = result.Verdict == Verdict.Killed ? null : equivalents.ReasonOf(mutant);
+            var reason = result.Verdict == TrialVerdict.Killed ? null : equivalents.ReasonOf(mutant);
             rows.Add(new Row(
                 mutant.Key,
                 mutant.ShortProject,

@@ -1,7 +1,7 @@
-using Vigil.Sim.Harness.Scoring;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Score;
+namespace Vigil.Sim.Cli;
 
 /// <summary>The limits of a scoring run.</summary>
 /// <param name="Executions">The maximum number of executions per mutant.</param>
@@ -87,7 +87,7 @@ internal sealed class ScoreRun(ScoreFolder folder, string path, ScoreLimits limi
         if (line is not null)
         {
             var result = ScoreFolder.Parse<TrialResult>(line);
-            if (result.Verdict != Verdict.Killed || limits.ShrinkSeconds == 0)
+            if (result.Verdict != TrialVerdict.Killed || limits.ShrinkSeconds == 0)
             {
                 return (result, true);
             }

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
-using Vigil.Sim.Harness.Scoring;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Score;
+namespace Vigil.Sim.Cli;
 
 /// <summary>Formats a mutation score as Markdown tables.</summary>
 internal sealed class ScoreTable(
@@ -44,15 +44,15 @@ internal sealed class ScoreTable(
             }
 
             all++;
-            if (result.Verdict != Verdict.Killed && equivalents.ReasonOf(mutant) is not null)
+            if (result.Verdict != TrialVerdict.Killed && equivalents.ReasonOf(mutant) is not null)
             {
                 same++;
                 continue;
             }
 
-            far += result.Verdict == Verdict.NotReached ? 1 : 0;
-            killed += result.Verdict == Verdict.Killed ? 1 : 0;
-            survived += result.Verdict == Verdict.Survived ? 1 : 0;
+            far += result.Verdict == TrialVerdict.NotReached ? 1 : 0;
+            killed += result.Verdict == TrialVerdict.Killed ? 1 : 0;
+            survived += result.Verdict == TrialVerdict.Survived ? 1 : 0;
             byUnitTests += result.IsKilledByUnitTest ? 1 : 0;
         }
 
@@ -81,9 +81,10 @@ internal sealed class ScoreTable(
         AppendKills(text, "in", static result => [result.Setup ?? NoEnd]);
         AppendKills(text, "chosen by", static result => [result.Strategy ?? NoEnd]);
         AppendList(text, "Killed only by unit tests", static result => result.IsKilledByUnitTest);
-        AppendList(text, "Survived", static one => one is { Verdict: Verdict.Survived, IsKilledByUnitTest: false });
         AppendList(
-            text, "Not reached", static one => one is { Verdict: Verdict.NotReached, IsKilledByUnitTest: false });
+            text, "Survived", static one => one is { Verdict: TrialVerdict.Survived, IsKilledByUnitTest: false });
+        AppendList(
+            text, "Not reached", static one => one is { Verdict: TrialVerdict.NotReached, IsKilledByUnitTest: false });
         return text.ToString();
     }
 
@@ -114,7 +115,7 @@ internal sealed class ScoreTable(
     private void AppendKills(StringBuilder text, string what, Func<TrialResult, IReadOnlyList<string>> of)
     {
         var killed = mutants.Where(mutant => results.TryGetValue(mutant.Id, out var result)
-            && result.Verdict == Verdict.Killed).Select(mutant => of(results[mutant.Id])).ToList();
+            && result.Verdict == TrialVerdict.Killed).Select(mutant => of(results[mutant.Id])).ToList();
         text.AppendLine();
         text.AppendLine(
             CultureInfo.InvariantCulture, $"| {what} | mutants | detected by nothing else in that execution |");

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Threading.Channels;
 
-namespace Vigil.Sim.Cli.Score;
+namespace Vigil.Sim.Cli;
 
 /// <summary>
 /// A worker process of the mutated build, with a watchdog that kills it when it works for too long without output.

@@ -1,11 +1,11 @@
 using System.CommandLine;
 using System.Globalization;
-using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.Scoring;
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Testing.Hosting;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Score;
+namespace Vigil.Sim.Cli;
 
 /// <summary>
 /// <c>sim score-worker</c>: runs in the mutated build, reads the numbers of mutants to test, and prints the results.

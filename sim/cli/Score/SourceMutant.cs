@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Vigil.Sim.Cli.Score;
+namespace Vigil.Sim.Cli;
 
 /// <summary>A mutant of the source code, as listed by the generator.</summary>
 /// <param name="Id">Its number in the build, from 1.</param>

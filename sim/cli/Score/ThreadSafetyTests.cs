@@ -1,11 +1,10 @@
 using System.Collections.Concurrent;
 using System.Xml.Linq;
 using Vigil.Sim.Control;
-using Vigil.Sim.Control.Races;
-using Vigil.Sim.Control.Workers;
-using Vigil.Sim.Harness.Scoring;
+using Vigil.Sim.RaceFinder;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Score;
+namespace Vigil.Sim.Cli;
 
 /// <summary>Searches the tests of <c>properties/threads</c> with concurrency mutants.</summary>
 internal sealed class ThreadSafetyTests
@@ -103,13 +102,13 @@ internal sealed class ThreadSafetyTests
         var begin = TimeProvider.System.GetTimestamp();
         var mutated = await ControlledTests.OpenAsync(
             _original.AssemblyPath, lists: false, settings: WriteSettings(mutant), stop: stop);
-        var trial = new TrialResult(mutant.Id, mutant.Key, Verdict.NotReached, [], null, null, null, 0, 0, 0);
+        var trial = new TrialResult(mutant.Id, mutant.Key, TrialVerdict.NotReached, [], null, null, null, 0, 0, 0);
         foreach (var (test, options) in PlanSearches(mutant))
         {
             var (executions, cause, message) = await SearchAsync(mutated, test, options, stop);
             trial = trial with
             {
-                Verdict = Verdict.Survived,
+                Verdict = TrialVerdict.Survived,
                 Executions = trial.Executions + executions,
                 CpuSeconds = TimeProvider.System.GetElapsedTime(begin).TotalSeconds,
             };
@@ -118,7 +117,7 @@ internal sealed class ThreadSafetyTests
                 _lastKillers[mutant.Member] = _lastKillers[mutant.File] = test;
                 return trial with
                 {
-                    Verdict = Verdict.Killed,
+                    Verdict = TrialVerdict.Killed,
                     Laws = [cause],
                     Message = message,
                     Setup = "properties/threads",

@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Xml.Linq;
-using Vigil.Sim.Harness.Scoring;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Score;
+namespace Vigil.Sim.Cli;
 
 /// <summary>Runs the unit tests of a mutant's project against the mutated build.</summary>
 internal sealed class UnitTests(string root, ScoreFolder folder, ScoreLimits limits, Action<string> onStep)

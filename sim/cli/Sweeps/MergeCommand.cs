@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Globalization;
-using Vigil.Sim.Harness.Search.Sweeps;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Sweeps;
+namespace Vigil.Sim.Cli;
 
 /// <summary><c>sim merge</c>: merges the results of the parts that <c>sim sweep</c> wrote.</summary>
 internal static class MergeCommand

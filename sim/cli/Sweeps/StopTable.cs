@@ -1,10 +1,10 @@
 using System.Globalization;
 using Spectre.Console;
-using Vigil.Sim.Harness.Search.Sweeps;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Strategies;
-using Vigil.Sim.Strategies.Estimates;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Sweeps;
+namespace Vigil.Sim.Cli;
 
 /// <summary>Prints whether the search can stop: what was found, and estimates of what remains undiscovered.</summary>
 internal static class StopTable

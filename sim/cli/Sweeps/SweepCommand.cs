@@ -1,10 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
-using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Harness.Search.Sweeps;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Sweeps;
+namespace Vigil.Sim.Cli;
 
 /// <summary>
 /// <c>sim sweep</c>: runs one part (shard) of a sweep that is distributed over processes or machines.

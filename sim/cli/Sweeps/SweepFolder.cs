@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text;
 using Vigil.Seams.Hosting;
-using Vigil.Sim.Harness.Search.Sweeps;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Sweeps;
+namespace Vigil.Sim.Cli;
 
 /// <summary>The directory shared by the shards of a sweep. Every readable file in it is complete.</summary>
 internal sealed class SweepFolder(string path)

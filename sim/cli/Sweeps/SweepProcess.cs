@@ -1,7 +1,6 @@
-using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Harness.Search.Sweeps;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Sweeps;
+namespace Vigil.Sim.Cli;
 
 /// <summary>How long a shard may run, and how often its results are saved.</summary>
 /// <param name="Time">The time limit; null for none.</param>

@@ -1,12 +1,9 @@
 using System.Globalization;
 using Spectre.Console;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Harness.Search;
-using Vigil.Sim.Harness.Search.Sweeps;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Sweeps;
+namespace Vigil.Sim.Cli;
 
 /// <summary>Prints the results of a sweep: what was run, what was reached, and which laws held.</summary>
 internal static class SweepTables

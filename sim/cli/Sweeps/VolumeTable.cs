@@ -1,8 +1,8 @@
 using Spectre.Console;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Sweeps;
 
-namespace Vigil.Sim.Cli.Sweeps;
+namespace Vigil.Sim.Cli;
 
 /// <summary>Prints how much was simulated in virtual time, and how much of it an hour of CPU time buys.</summary>
 internal static class VolumeTable

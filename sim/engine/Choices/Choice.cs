@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Vigil.Sim.Engine.Choices;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Represents one decision that the search made in an execution.</summary>
 /// <param name="Kind">The kind of decision.</param>

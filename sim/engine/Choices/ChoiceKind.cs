@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Engine.Choices;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Specifies what a choice decides.</summary>
 internal enum ChoiceKind

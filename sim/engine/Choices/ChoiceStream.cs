@@ -1,7 +1,6 @@
 using Vigil.Seams;
-using Vigil.Sim.Engine.Scheduling;
 
-namespace Vigil.Sim.Engine.Choices;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Makes all decisions of an execution: asks the chooser, and records its answers.</summary>
 internal sealed class ChoiceStream(IChooser chooser)

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Engine.Choices;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Represents the order of the steps of an execution, by the names of their logical threads.</summary>
 /// <remarks>Unlike the recorded choices, this part of a schedule remains useful after the code has changed.</remarks>

@@ -1,6 +1,4 @@
-using Vigil.Sim.Engine.Scheduling;
-
-namespace Vigil.Sim.Engine.Choices;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Records the order of events while another chooser determines it.</summary>
 internal sealed class EventRecorder(IChooser inner) : IChooser

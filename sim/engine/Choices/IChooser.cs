@@ -1,6 +1,4 @@
-using Vigil.Sim.Engine.Scheduling;
-
-namespace Vigil.Sim.Engine.Choices;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Makes every decision of an execution. A search strategy is a chooser, and so is a replay.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Engine.Choices;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Removes whole operations from the choices of a test that generates its input while it runs.</summary>
 /// <remarks>

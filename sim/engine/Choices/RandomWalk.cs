@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Engine.Choices;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Chooses uniformly at random. This is the baseline that each strategy is measured against.</summary>
 internal sealed class RandomWalk(ulong seed) : IChooser

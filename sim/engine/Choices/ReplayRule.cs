@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Engine.Choices;
+namespace Vigil.Sim.Engine;
 
 /// <summary>The verdict of a replay.</summary>
 internal enum ReplayResultKind

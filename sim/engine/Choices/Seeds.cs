@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Vigil.Sim.Engine.Choices;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Parses seeds as users type them.</summary>
 internal static class Seeds

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Engine.Choices;
+namespace Vigil.Sim.Engine;
 
 /// <summary>
 /// Repeats recorded choices first, and then mostly chooses 0, the simplest value, as small failures do.

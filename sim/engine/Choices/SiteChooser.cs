@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Engine.Choices;
+namespace Vigil.Sim.Engine;
 
 /// <summary>
 /// Repeats the recorded answers of each site in their order, so that more or fewer choices at one site don't shift the

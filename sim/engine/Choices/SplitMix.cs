@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Engine.Choices;
+namespace Vigil.Sim.Engine;
 
 /// <summary>SplitMix64 (Steele, Lea, Flood 2014), implemented here so that no release of .NET can change it.</summary>
 internal static class SplitMix

@@ -1,6 +1,4 @@
-using Vigil.Sim.Engine.Choices;
-
-namespace Vigil.Sim.Engine.Determinism;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Runs an execution twice with the same choices, and checks that both runs are identical.</summary>
 internal static class DeterminismCheck

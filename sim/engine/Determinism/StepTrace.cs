@@ -1,7 +1,6 @@
 using System.Globalization;
-using Vigil.Sim.Engine.Scheduling;
 
-namespace Vigil.Sim.Engine.Determinism;
+namespace Vigil.Sim.Engine;
 
 /// <summary>
 /// The trace of an execution: after each step, a hash of everything that was decided, sent and stored so far.

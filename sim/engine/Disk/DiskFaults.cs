@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Engine.Disk;
+namespace Vigil.Sim.Engine;
 
 /// <summary>The faults of a disk, apart from crashes. By default there are none.</summary>
 internal sealed record DiskFaults

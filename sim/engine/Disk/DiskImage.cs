@@ -1,7 +1,4 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
-
-namespace Vigil.Sim.Engine.Disk;
+namespace Vigil.Sim.Engine;
 
 /// <summary>
 /// A machine's disk, which outlives the machine's processes. Used by one <see cref="SimDisk"/> at a time.

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Engine.Disk;
+namespace Vigil.Sim.Engine;
 
 /// <summary>
 /// The contents of a file, independent of its name: as processes see them, and as they are on the device.

@@ -1,6 +1,4 @@
-using Vigil.Sim.Engine.Choices;
-
-namespace Vigil.Sim.Engine.Disk;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Models what Linux writes to a journaling file system without a sync, and what a crash leaves.</summary>
 /// <remarks>

@@ -1,9 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Vigil.Seams;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
 
-namespace Vigil.Sim.Engine.Disk;
+namespace Vigil.Sim.Engine;
 
 /// <summary>
 /// A machine's disk as one process sees it. Every call is a step, before which the process may be killed.

@@ -1,6 +1,6 @@
 using Vigil.Seams;
 
-namespace Vigil.Sim.Engine.Disk;
+namespace Vigil.Sim.Engine;
 
 /// <summary>An open file of a <see cref="SimDisk"/>.</summary>
 internal sealed class SimDiskFile(SimDisk disk, DiskNode node, string name) : IDiskFile

@@ -1,9 +1,7 @@
 using System.Net.Sockets;
 using Grpc.Core;
-using Vigil.Sim.Engine.Network.Flow;
-using Vigil.Sim.Engine.Scheduling;
 
-namespace Vigil.Sim.Engine.Network;
+namespace Vigil.Sim.Engine;
 
 /// <summary>An HTTP/2 connection between a client and a server, whose streams break together.</summary>
 internal sealed class Connection

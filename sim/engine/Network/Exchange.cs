@@ -1,6 +1,6 @@
 using Grpc.Core;
 
-namespace Vigil.Sim.Engine.Network;
+namespace Vigil.Sim.Engine;
 
 /// <summary>A gRPC call: requests in one direction, responses in the other. Either end can end it.</summary>
 internal sealed class Exchange

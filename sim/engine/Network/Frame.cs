@@ -1,6 +1,6 @@
 using Grpc.Core;
 
-namespace Vigil.Sim.Engine.Network;
+namespace Vigil.Sim.Engine;
 
 internal enum FrameKind
 {

@@ -1,6 +1,6 @@
 using Grpc.Core;
 
-namespace Vigil.Sim.Engine.Network;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Receives the next frame of a <see cref="Pipe"/>.</summary>
 internal interface IReceiver

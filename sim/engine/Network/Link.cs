@@ -1,7 +1,6 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine.Network;
 
-namespace Vigil.Sim.Engine.Network;
+namespace Vigil.Sim.Engine;
 
 /// <summary>The network from one process to another, in one direction.</summary>
 internal sealed class Link(SimNetwork network, string from, string to)

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Engine.Network;
+namespace Vigil.Sim.Engine;
 
 /// <summary>The position of an event in everything that was recorded of an execution.</summary>
 /// <param name="Seq">The number of the latest history entry at that time.</param>

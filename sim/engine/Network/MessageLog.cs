@@ -1,6 +1,4 @@
-using Vigil.Sim.Engine.Scheduling;
-
-namespace Vigil.Sim.Engine.Network;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Records the messages of one execution, to explain it. Recording does not change an execution.</summary>
 internal sealed class MessageLog

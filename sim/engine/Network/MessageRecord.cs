@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Engine.Network;
+namespace Vigil.Sim.Engine;
 
 /// <summary>A message between two processes, and its outcome.</summary>
 internal sealed class MessageRecord

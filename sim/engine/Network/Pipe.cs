@@ -1,9 +1,8 @@
 using Grpc.Core;
 using Vigil.Seams;
-using Vigil.Sim.Engine.Network.Flow;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine.Network;
 
-namespace Vigil.Sim.Engine.Network;
+namespace Vigil.Sim.Engine;
 
 /// <summary>One direction of a stream: frames arrive in order and with a delay, or not at all.</summary>
 /// <remarks>

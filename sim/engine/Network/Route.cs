@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Engine.Network;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Identifies one direction of the network by process names.</summary>
 /// <param name="From">The sender.</param>

@@ -1,10 +1,8 @@
 using System.Buffers.Binary;
 using Vigil.Seams;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Network.Flow;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine.Network;
 
-namespace Vigil.Sim.Engine.Network;
+namespace Vigil.Sim.Engine;
 
 /// <summary>
 /// The network between processes: links that can be blocked, connections that can be broken, and the servers.
@@ -80,7 +78,7 @@ internal sealed class SimNetwork
     /// <paramref name="serverName"/>.
     /// </summary>
     /// <remarks>It connects at the first call, and again at the first call after the connection broke.</remarks>
-    public Grpc.SimCallInvoker Connect(SimProcess client, string serverName, FlowControl? flow = null) =>
+    public SimCallInvoker Connect(SimProcess client, string serverName, FlowControl? flow = null) =>
         new(this, client, serverName, flow);
 
     /// <summary>

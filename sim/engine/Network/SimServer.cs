@@ -1,7 +1,6 @@
 using Grpc.Core;
-using Vigil.Sim.Engine.Scheduling;
 
-namespace Vigil.Sim.Engine.Network;
+namespace Vigil.Sim.Engine;
 
 /// <summary>A gRPC server that runs unmodified service classes. Each call is a task of its process.</summary>
 /// <example><c>var server = new SimServer(process); KV.BindService(server, kvService);
@@ -133,7 +132,7 @@ internal sealed class SimServer : ServiceBinderBase
 
     /// <summary>Runs a unary call. A refusal is returned as a status, because rethrowing it is expensive.</summary>
     private async Task<(TResponse?, Status)> AnswerAsync<TRequest, TResponse>(
-        string method, UnaryServerMethod<TRequest, TResponse> handler, Grpc.ServerCall<TRequest, TResponse> call)
+        string method, UnaryServerMethod<TRequest, TResponse> handler, ServerCall<TRequest, TResponse> call)
         where TRequest : class
         where TResponse : class
     {
@@ -192,25 +191,25 @@ internal sealed class SimServer : ServiceBinderBase
 
     private void Add<TRequest, TResponse>(
         Method<TRequest, TResponse> method,
-        Func<Grpc.ServerCall<TRequest, TResponse>, Task<(TResponse? Response, Status Status)>> handler)
+        Func<ServerCall<TRequest, TResponse>, Task<(TResponse? Response, Status Status)>> handler)
         where TRequest : class
         where TResponse : class
     {
         _words.Add(
             method.FullName,
-            (payload => Grpc.Codec.Decode(method.RequestMarshaller, payload).ToString(),
-            payload => Grpc.Codec.Decode(method.ResponseMarshaller, payload).ToString()));
+            (payload => Codec.Decode(method.RequestMarshaller, payload).ToString(),
+            payload => Codec.Decode(method.ResponseMarshaller, payload).ToString()));
         _methods.Add(method.FullName, async exchange =>
         {
             Status status;
             var message = Frame.Message([], isLast: true);
             try
             {
-                var call = new Grpc.ServerCall<TRequest, TResponse>(method, exchange);
+                var call = new ServerCall<TRequest, TResponse>(method, exchange);
                 (var response, status) = await handler(call);
                 if (response is not null)
                 {
-                    message = await Grpc.Codec.EncodeInPartsAsync(method.ResponseMarshaller, response, exchange);
+                    message = await Codec.EncodeInPartsAsync(method.ResponseMarshaller, response, exchange);
                 }
             }
             catch (RpcException refusal)

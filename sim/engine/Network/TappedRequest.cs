@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Engine.Network;
+namespace Vigil.Sim.Engine;
 
 /// <summary>A request that was recorded on the wire.</summary>
 /// <param name="To">The process that it was sent to.</param>

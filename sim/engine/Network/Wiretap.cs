@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Engine.Network;
+namespace Vigil.Sim.Engine;
 
 /// <summary>
 /// Records the latest requests to servers, as an eavesdropper would. Unlike a <see cref="MessageLog"/> it is part of

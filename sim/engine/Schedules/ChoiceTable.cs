@@ -1,7 +1,7 @@
 using System.Globalization;
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine.Schedules;
 
-namespace Vigil.Sim.Engine.Schedules;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Choices as text in a file: the sites, each once, and then each choice as <c>site:bound:value</c>.</summary>
 internal static class ChoiceTable

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace Vigil.Sim.Engine.Schedules;
+namespace Vigil.Sim.Engine;
 
 /// <summary>A list of small numbers as text, with repetitions abbreviated: <c>0 3*12 1</c>.</summary>
 internal static class RunLengths

@@ -1,9 +1,9 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine.Schedules;
 
-namespace Vigil.Sim.Engine.Schedules;
+namespace Vigil.Sim.Engine;
 
 /// <summary>The content of a schedule file.</summary>
 /// <param name="Message">What failed; empty when nothing did.</param>

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Engine.Schedules;
+namespace Vigil.Sim.Engine;
 
 /// <summary>The limits of shrinking, and its progress callback.</summary>
 internal sealed record ShrinkLimits

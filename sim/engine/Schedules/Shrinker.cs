@@ -1,6 +1,4 @@
-using Vigil.Sim.Engine.Choices;
-
-namespace Vigil.Sim.Engine.Schedules;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Shrinks a failing execution: a simpler input, simpler choices, and the same failure.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Engine.Scheduling;
+namespace Vigil.Sim.Engine;
 
 /// <summary>
 /// Records which steps had to come before which. This is the equivalence class of an execution, whatever the order of

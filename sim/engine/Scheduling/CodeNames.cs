@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 
-namespace Vigil.Sim.Engine.Scheduling;
+namespace Vigil.Sim.Engine;
 
 /// <summary>
 /// Names code as its author wrote it: by the method, not by the types that the compiler made from it.

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Engine.Scheduling;
+namespace Vigil.Sim.Engine;
 
 /// <summary>A shared object that a step touches. Steps whose footprints don't conflict can be reordered.</summary>
 /// <param name="Resource">

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Engine.Scheduling;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Runs the steps of a scheduler on threads, one thread at a time.</summary>
 internal interface IThreads

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Vigil.Sim.Engine.Scheduling;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Waits for several tasks to end. What follows does not depend on which of them ends last.</summary>
 /// <remarks>

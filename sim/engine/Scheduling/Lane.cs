@@ -1,6 +1,6 @@
 using Vigil.Seams;
 
-namespace Vigil.Sim.Engine.Scheduling;
+namespace Vigil.Sim.Engine;
 
 /// <summary>
 /// One sequence of steps: a spawned task with all that it awaits, one direction of a network stream, or the timers of

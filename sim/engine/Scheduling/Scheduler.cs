@@ -1,9 +1,8 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Vigil.Seams;
-using Vigil.Sim.Engine.Choices;
 
-namespace Vigil.Sim.Engine.Scheduling;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Runs tasks, messages and timers one step at a time, in the order that its choices determine.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Engine.Scheduling;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Virtual time: it stands still while any step is enabled, and then jumps to the next timer.</summary>
 /// <remarks>

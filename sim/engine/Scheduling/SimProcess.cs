@@ -1,7 +1,6 @@
 using Vigil.Seams;
-using Vigil.Sim.Engine.Choices;
 
-namespace Vigil.Sim.Engine.Scheduling;
+namespace Vigil.Sim.Engine;
 
 /// <summary>
 /// A process on a simulated machine: its tasks and its clock. A kill ends all of it between two steps.

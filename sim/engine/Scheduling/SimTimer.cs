@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Engine.Scheduling;
+namespace Vigil.Sim.Engine;
 
 /// <summary>
 /// A timer in virtual time. Its callback runs as a separate step, in the execution context of the timer's creator.

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Engine.Scheduling;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Something that can happen next: code between two awaits, the arrival of a message, or a timer.</summary>
 internal readonly struct Step

@@ -1,6 +1,4 @@
-using Vigil.Sim.Engine.Choices;
-
-namespace Vigil.Sim.Engine.Scheduling;
+namespace Vigil.Sim.Engine;
 
 /// <summary>
 /// Identifies a step by what enabled it, so that its ID stays the same when other steps are reordered.

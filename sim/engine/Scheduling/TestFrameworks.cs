@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Engine.Scheduling;
+namespace Vigil.Sim.Engine;
 
 /// <summary>What xunit, NUnit, MSTest and TUnit have in common.</summary>
 internal static class TestFrameworks

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Engine.Scheduling;
+namespace Vigil.Sim.Engine;
 
 /// <summary>
 /// Thrown when code does something that the simulation can't control. The execution ends, and repeating it would not

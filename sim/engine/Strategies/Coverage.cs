@@ -1,7 +1,4 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
-
-namespace Vigil.Sim.Strategies;
+namespace Vigil.Sim.Engine;
 
 /// <summary>
 /// The behavior seen so far: for each object, every sequence of three lanes, by name, that touched it one after

@@ -1,7 +1,4 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
-
-namespace Vigil.Sim.Strategies;
+namespace Vigil.Sim.Engine;
 
 /// <summary>
 /// Delay bounding (Emmi, Qadeer, Rakamarić 2011): lanes run one after another, each as long as it can; at a few

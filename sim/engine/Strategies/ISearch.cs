@@ -1,6 +1,4 @@
-using Vigil.Sim.Engine.Choices;
-
-namespace Vigil.Sim.Strategies;
+namespace Vigil.Sim.Engine;
 
 /// <summary>A search strategy: provides the chooser of each execution, and learns from the results.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Strategies;
+namespace Vigil.Sim.Engine;
 
 /// <summary>
 /// Runs executions that depend only on their index, and on earlier results that they wait for. How many run at once,

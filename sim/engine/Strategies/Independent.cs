@@ -1,6 +1,4 @@
-using Vigil.Sim.Engine.Choices;
-
-namespace Vigil.Sim.Strategies;
+namespace Vigil.Sim.Engine;
 
 /// <summary>A strategy that learns nothing: the seed alone determines each execution.</summary>
 internal sealed class Independent(Func<ulong, IChooser> make) : ISearch

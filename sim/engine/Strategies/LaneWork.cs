@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Strategies;
+namespace Vigil.Sim.Engine;
 
 /// <summary>The work of all lanes of one name in an execution, including their descendants' work.</summary>
 /// <param name="lanes">The number of lanes with that name. At least 1.</param>

@@ -1,7 +1,4 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
-
-namespace Vigil.Sim.Strategies;
+namespace Vigil.Sim.Engine;
 
 /// <summary>
 /// Q-learning (Mukherjee, Deligiannis, Biswas, Lal 2020): each step has a cost, so choices that were often made in a

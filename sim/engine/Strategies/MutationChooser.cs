@@ -1,6 +1,4 @@
-using Vigil.Sim.Engine.Choices;
-
-namespace Vigil.Sim.Strategies;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Repeats recorded choices where they fit, and chooses at random elsewhere.</summary>
 internal sealed class MutationChooser(IReadOnlyList<Choice> written, IChooser chance) : IChooser

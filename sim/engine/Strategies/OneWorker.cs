@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Strategies;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Runs each execution when its result is requested, on the caller's thread.</summary>
 internal sealed class OneWorker : IWorkers

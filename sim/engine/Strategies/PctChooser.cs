@@ -1,8 +1,4 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Strategies.Estimates;
-
-namespace Vigil.Sim.Strategies;
+namespace Vigil.Sim.Engine;
 
 /// <summary>
 /// PCT (Burckhardt, Kothari, Musuvathi, Nagarakatte 2010): lanes have random priorities and the highest runs; at a

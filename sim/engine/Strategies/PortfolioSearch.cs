@@ -1,7 +1,6 @@
 using Vigil.Seams;
-using Vigil.Sim.Engine.Choices;
 
-namespace Vigil.Sim.Strategies;
+namespace Vigil.Sim.Engine;
 
 /// <summary>
 /// Several strategies share the executions: at first in turn, and then by how much new behavior each one shows for

@@ -1,7 +1,4 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
-
-namespace Vigil.Sim.Strategies;
+namespace Vigil.Sim.Engine;
 
 /// <summary>
 /// Partial-order sampling (Yuan, Yang, Gu 2018): each enabled step has a random priority, and gets a new one when a

@@ -1,6 +1,4 @@
-using Vigil.Sim.Engine.Scheduling;
-
-namespace Vigil.Sim.Strategies;
+namespace Vigil.Sim.Engine;
 
 /// <summary>
 /// What the executions so far were like: their length, the work of their lanes, and what several lanes touch.

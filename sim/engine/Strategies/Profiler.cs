@@ -1,7 +1,4 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
-
-namespace Vigil.Sim.Strategies;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Profiles an execution that <paramref name="chance"/> chooses, for the choosers of later ones.</summary>
 internal sealed class Profiler(IChooser chance) : IChooser

@@ -1,7 +1,6 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Schedules;
+using Vigil.Sim.Strategies;
 
-namespace Vigil.Sim.Strategies;
+namespace Vigil.Sim.Engine;
 
 /// <summary>The loop of every search: of a test, of Vigil's clusters, and of Raft alone.</summary>
 /// <param name="Strategy">Makes the choices.</param>

@@ -1,7 +1,7 @@
 using Vigil.Seams;
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Strategies;
 
-namespace Vigil.Sim.Strategies;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Creates the searches of all strategies but Coyote's.</summary>
 internal static class Searches

@@ -1,7 +1,4 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
-
-namespace Vigil.Sim.Strategies;
+namespace Vigil.Sim.Engine;
 
 /// <summary>
 /// URW and SURW (Zhao, Wolff, Mathur, Roychoudhury 2025): lanes are chosen with probabilities proportional to their

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Testing;
+namespace Vigil.Sim.Engine;
 
 /// <summary>A fault that has been applied, and lasts until it is healed.</summary>
 /// <param name="heal">Undoes the fault.</param>

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Vigil.Sim.Testing;
+namespace Vigil.Sim.Engine;
 
 /// <summary>A failure that was found in an execution.</summary>
 /// <param name="Key">Identifies the kind of failure: equal when messages differ only in names and numbers.</param>
@@ -29,7 +29,7 @@ internal sealed partial record Broken(string Key, string Message)
     public const string StepLimit = "step limit";
 
     /// <summary>The key for an execution that the watchdog has abandoned.</summary>
-    public const string Runaway = nameof(Hosting.RunawayException);
+    public const string Runaway = nameof(RunawayException);
 
     /// <summary>The prefix of the keys for unobserved task exceptions.</summary>
     public const string Unobserved = "unobserved ";

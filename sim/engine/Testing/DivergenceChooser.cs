@@ -1,7 +1,4 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
-
-namespace Vigil.Sim.Testing;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Forwards every choice, and hides a replay's divergence from the code under test.</summary>
 internal sealed class DivergenceChooser(IChooser inner) : IChooser

@@ -1,6 +1,4 @@
-using Vigil.Sim.Engine.Schedules;
-
-namespace Vigil.Sim.Testing;
+namespace Vigil.Sim.Engine;
 
 /// <summary>A failure on its way from the detection to the report.</summary>
 /// <typeparam name="T">The type that implements this interface.</typeparam>

@@ -1,8 +1,7 @@
 using System.Globalization;
 using System.Text;
-using Vigil.Sim.Testing.Hosting;
 
-namespace Vigil.Sim.Testing;
+namespace Vigil.Sim.Engine;
 
 /// <summary>The layout of the text of every failure: headings on the left, and their lines beside them.</summary>
 internal static class FailureSections

@@ -1,6 +1,7 @@
 using System.Globalization;
+using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Testing;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Counts the faults that an execution or a search has injected, and notes what had no effect.</summary>
 internal sealed record FaultTally

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Testing;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Reads the lists of an execution, to which code that has left the simulation may still be adding.</summary>
 internal static class GrowingLists

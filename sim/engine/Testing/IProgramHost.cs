@@ -1,7 +1,8 @@
 using System.Net;
 using System.Reflection;
+using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Testing;
+namespace Vigil.Sim.Engine;
 
 /// <summary>A call that a program is about to make.</summary>
 /// <param name="Machine">The machine of the program.</param>

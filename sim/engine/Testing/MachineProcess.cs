@@ -1,9 +1,7 @@
 using System.Reflection;
 using Grpc.Core;
 using Vigil.Seams;
-using Vigil.Sim.Engine.Disk;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.Testing;
 

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Testing;
+namespace Vigil.Sim.Engine;
 
 /// <summary>How often each mark was reached. Equal when all counts are, so that results can be compared.</summary>
 internal sealed record MarkCounts

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Testing;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Describes how to generate the shrunk input of a property again.</summary>
 /// <param name="Text">The input as the failure message shows it, to detect a changed generator.</param>

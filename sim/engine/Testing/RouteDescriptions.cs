@@ -1,6 +1,4 @@
-using Vigil.Sim.Engine.Network;
-
-namespace Vigil.Sim.Testing;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Describes the routes of a network fault in as few trace lines as possible.</summary>
 internal static class RouteDescriptions

@@ -1,10 +1,6 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Strategies;
-using Vigil.Sim.Strategies.Estimates;
-using Vigil.Sim.Testing.Hosting;
+using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Testing;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Runs the executions of a search, counts them, and keeps the first failure.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Testing;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Writes the words of commands so that bash, zsh, fish and PowerShell read them alike.</summary>
 /// <remarks>On Windows, the words are also valid for cmd.exe where possible.</remarks>

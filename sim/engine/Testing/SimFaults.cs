@@ -1,8 +1,6 @@
-using Vigil.Sim.Engine.Disk;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Testing;
+namespace Vigil.Sim.Engine;
 
 /// <summary>
 /// Applies faults to links, processes and disks, and returns the <see cref="ActiveFault"/> that heals each. Callers

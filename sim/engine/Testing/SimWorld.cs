@@ -1,8 +1,6 @@
 using System.Runtime.CompilerServices;
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Testing.Hosting;
 
 namespace Vigil.Sim.Testing;
 
@@ -64,7 +62,7 @@ public sealed class SimWorld
     /// <summary>Tells the user how to run code that doesn't work in the fast mode.</summary>
     internal string OtherMode { get; set; } = Exit.OtherMode;
 
-    /// <inheritdoc cref="Engine.Schedules.Shrinker{T}.HasStableSites"/>
+    /// <inheritdoc cref="Shrinker{T}.HasStableSites"/>
     internal bool HasStableSites { get; set; }
 
     /// <summary>Records the trace; null in an execution without a trace.</summary>

@@ -1,9 +1,8 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Vigil.Seams;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Engine.Schedules;
-using Vigil.Sim.Strategies;
-using Vigil.Sim.Testing.Hosting;
 
 namespace Vigil.Sim.Testing;
 

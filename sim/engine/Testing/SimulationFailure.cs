@@ -1,8 +1,7 @@
 using System.Globalization;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Strategies;
-using Vigil.Sim.Testing.Explain;
-using Vigil.Sim.Testing.Hosting;
-using static Vigil.Sim.Testing.FailureSections;
+using static Vigil.Sim.Engine.FailureSections;
 
 namespace Vigil.Sim.Testing;
 

@@ -1,3 +1,4 @@
+using Vigil.Sim.Engine;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Strategies;
 
@@ -57,7 +58,7 @@ public sealed record SimulationOptions
     /// is attached, or if the value is zero. With zero, executions run on the calling thread. Otherwise, they run on a
     /// dedicated thread.
     /// </remarks>
-    public TimeSpan StepTimeMax { get; init; } = Hosting.ExecutionLimits.Default.StepTime;
+    public TimeSpan StepTimeMax { get; init; } = ExecutionLimits.Default.StepTime;
 
     /// <summary>
     /// Gets the maximum number of executions for shrinking a failure, or 0 to skip shrinking. The default is 4,000.

@@ -1,3 +1,5 @@
+using Vigil.Sim.Engine;
+
 namespace Vigil.Sim.Testing;
 
 /// <summary>Represents the result of a search.</summary>
@@ -29,7 +31,7 @@ public sealed record SimulationResult(
 
     internal FaultTally Faults { get; } = new();
 
-    /// <inheritdoc cref="Hosting.TestSettings.Warn" path="/returns"/>
+    /// <inheritdoc cref="TestSettings.Warn" path="/returns"/>
     internal string Warnings { get; init; } = "";
 
     /// <summary>

@@ -1,5 +1,5 @@
 using System.Text.Json.Serialization;
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Engine.Schedules;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Vigil.Sim.Testing;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Counts the executions in which each situation occurred, and checks the required shares.</summary>
 internal sealed record SituationTally

@@ -1,6 +1,7 @@
 using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Testing;
+namespace Vigil.Sim.Engine;
 
 /// <summary>The network behavior and step limits of a test's executions.</summary>
 /// <param name="Link">The behavior of the network.</param>

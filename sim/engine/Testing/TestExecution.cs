@@ -1,11 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Strategies.Exhaust;
-using Vigil.Sim.Testing.Hosting;
+using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Testing;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Drives one execution, of a user's test or of a sweep, until it ends or something breaks.</summary>
 internal sealed class TestExecution

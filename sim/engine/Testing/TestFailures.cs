@@ -1,10 +1,6 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Schedules;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Testing.Explain;
-using Vigil.Sim.Testing.Hosting;
+using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Testing;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Shrinks failing executions, and describes what happened in them.</summary>
 internal static class TestFailures

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Testing;
+namespace Vigil.Sim.Engine;
 
 /// <summary>The location of an unmodified test, by which other programs can run it again.</summary>
 /// <param name="Assembly">The path of the test assembly.</param>

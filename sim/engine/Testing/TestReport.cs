@@ -1,8 +1,6 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Schedules;
-using Vigil.Sim.Testing.Hosting;
+using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Testing;
+namespace Vigil.Sim.Engine;
 
 /// <summary>The outcome of one execution of a test.</summary>
 /// <param name="Broken">The first failure; null when there is none.</param>

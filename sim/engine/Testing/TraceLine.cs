@@ -1,7 +1,6 @@
 using System.Globalization;
-using Vigil.Sim.Engine.Network;
 
-namespace Vigil.Sim.Testing;
+namespace Vigil.Sim.Engine;
 
 /// <summary>One event in the trace of an execution.</summary>
 /// <param name="At">The virtual time; null when it is unknown.</param>

@@ -1,7 +1,6 @@
 using Grpc.Core;
-using Vigil.Sim.Engine.Network;
 
-namespace Vigil.Sim.Testing;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Records what happens in one execution for its report. It does not influence the execution.</summary>
 internal sealed class TraceRecorder

@@ -2,7 +2,7 @@ using System.Collections;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 
-namespace Vigil.Sim.Testing;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Formats values completely, so that their texts can be compared.</summary>
 /// <param name="formatScalar">Formats a value that has a custom ToString or no public data.</param>

@@ -1,7 +1,7 @@
 using Vigil.Seams;
-using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Testing;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Injects the faults of one call of <see cref="SimWorld.Disturb"/>, as the search chooses.</summary>
 /// <remarks>Value 0 of each choice is the mildest, so shrinking removes unnecessary faults and patterns.</remarks>

@@ -1,10 +1,7 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Model;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Clusters;
-using Vigil.Sim.Harness.Clusters.Clients;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Etcd;

@@ -1,5 +1,5 @@
 using Vigil.Core;
-using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.Etcd;
 

@@ -1,5 +1,5 @@
 using Vigil.Model;
-using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Etcd;

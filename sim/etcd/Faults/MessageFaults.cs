@@ -1,6 +1,5 @@
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Harness.Workloads.Faults;
-using Vigil.Sim.Testing;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 
 namespace Vigil.Sim.Etcd;
 

@@ -1,5 +1,4 @@
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Testing;
+using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.Etcd;
 

@@ -1,4 +1,4 @@
-using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.Etcd;
 

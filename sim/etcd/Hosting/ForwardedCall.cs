@@ -4,7 +4,7 @@ using Grpc.Core;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
-using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.Etcd;
 

@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using Vigil.Server.Hosting.Http2;
-using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Etcd;

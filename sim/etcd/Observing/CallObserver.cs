@@ -1,6 +1,6 @@
 using Google.Protobuf;
 using Vigil.Api;
-using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Etcd;

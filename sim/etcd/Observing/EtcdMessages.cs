@@ -1,9 +1,8 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 
 namespace Vigil.Sim.Etcd;
 

@@ -1,7 +1,6 @@
 using Google.Protobuf;
 using Vigil.Model;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Harness;
 
 namespace Vigil.Sim.Etcd;
 

@@ -2,8 +2,7 @@ using System.Text.RegularExpressions;
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Testing;
+using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.Etcd;
 

@@ -1,5 +1,5 @@
 using Vigil.Api;
-using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.Etcd;
 

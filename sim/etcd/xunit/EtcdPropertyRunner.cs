@@ -1,6 +1,6 @@
 using System.ComponentModel;
 using System.Reflection;
-using Vigil.Sim.Testing.Hosting;
+using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.Etcd;
 

@@ -1,9 +1,9 @@
 using System.Reflection;
 using Vigil.Sim.Control;
-using Vigil.Sim.Control.Reports;
 using Vigil.Sim.Coyote;
+using Vigil.Sim.Engine;
+using Vigil.Sim.RaceFinder;
 using Vigil.Sim.Testing;
-using Vigil.Sim.Testing.Hosting;
 
 namespace Vigil.Sim.Etcd;
 

@@ -1,5 +1,6 @@
 using System.Reflection;
 using FsCheck.Fluent;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Etcd;

@@ -2,10 +2,10 @@ using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
+using Vigil.Replica;
 using Vigil.Server;
-using Vigil.Sim.Harness.Checks.Oracle;
 
-namespace Vigil.Sim.Harness.Checks;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// Checks that an answer is true in the step in which a member gives it. When a client could look, it has usually

@@ -1,7 +1,6 @@
 using Vigil.Core;
-using Vigil.Sim.Harness.Checks.Oracle;
 
-namespace Vigil.Sim.Harness.Checks;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Counts what the watchers of a store hold. Other checks trust the store's own counters for that.</summary>
 internal static class BufferCheck

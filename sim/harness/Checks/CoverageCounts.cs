@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Checks;
+namespace Vigil.Sim.Harness;
 
 /// <summary>How often each <see cref="CoveragePoint"/> was reached.</summary>
 internal sealed class CoverageCounts

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Checks;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// A situation that a sweep must have reached at least once; otherwise it did not test what it claims to test.

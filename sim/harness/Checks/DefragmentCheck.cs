@@ -1,12 +1,11 @@
 using System.Buffers.Binary;
 using Vigil.Api;
 using Vigil.Core;
-using Vigil.Server;
-using Vigil.Sim.Engine.Disk;
-using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Replica;
+using Vigil.Sim.Engine;
 using Vigil.Storage;
 
-namespace Vigil.Sim.Harness.Checks;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Checks that a member has no compacted value on its disk after it confirms a defragmentation.</summary>
 /// <param name="member">The member.</param>

@@ -1,8 +1,8 @@
 using Vigil.Raft;
-using Vigil.Sim.Engine.Disk;
+using Vigil.Sim.Engine;
 using Vigil.Storage;
 
-namespace Vigil.Sim.Harness.Checks;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// Checks a store's disk usage: it must track the bytes appended since the latest snapshot, which determine when to

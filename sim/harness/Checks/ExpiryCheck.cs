@@ -1,9 +1,8 @@
 using Vigil.Core;
 using Vigil.Raft;
-using Vigil.Server.Node.Machine;
-using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Replica;
 
-namespace Vigil.Sim.Harness.Checks;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// Checks that no lease expires at the beginning of a term. Its leader gives each an election time-out at least, so no

@@ -1,8 +1,6 @@
 using Vigil.Core;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Checks.Oracle;
 
-namespace Vigil.Sim.Harness.Checks;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Compares the hashes that members reported with each other and with the certified history.</summary>
 internal static class HashCheck

@@ -1,7 +1,6 @@
 using Vigil.Core;
-using Vigil.Sim.Harness.Checks.Oracle;
 
-namespace Vigil.Sim.Harness.Checks;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Checks what only the store itself can report: how much memory it used, and how much it freed.</summary>
 internal static class MemoryCheck

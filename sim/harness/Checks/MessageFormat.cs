@@ -3,9 +3,9 @@ using System.Globalization;
 using System.Text;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
-using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Checks;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Formats etcd's messages for reports. Their own ToString method prints keys and values in base64.</summary>
 internal static class MessageFormat

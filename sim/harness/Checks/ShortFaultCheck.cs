@@ -1,10 +1,6 @@
 using Vigil.Model;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Workloads;
-using Vigil.Sim.Harness.Workloads.Faults;
 
-namespace Vigil.Sim.Harness.Checks;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// Checks that a cluster answers every call without faults, and also with a short one. Other laws allow any call to

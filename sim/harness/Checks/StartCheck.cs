@@ -1,8 +1,7 @@
-using Vigil.Server.Node;
-using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Replica;
 using Vigil.Storage;
 
-namespace Vigil.Sim.Harness.Checks;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Checks that a member has its data when it admits clients.</summary>
 /// <param name="name">The name of the member.</param>

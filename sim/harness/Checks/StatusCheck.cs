@@ -1,10 +1,8 @@
 using Grpc.Core;
 using Vigil.Api;
-using Vigil.Server.Mapping;
-using Vigil.Server.Node.Leading;
-using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Replica;
 
-namespace Vigil.Sim.Harness.Checks;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Detects gRPC statuses that tell a client nothing about how to proceed.</summary>
 internal static class StatusCheck
@@ -14,7 +12,7 @@ internal static class StatusCheck
     /// <param name="outcome">How the client interprets it.</param>
     /// <param name="what">The request, for reports.</param>
     /// <param name="fail">Called for each violation.</param>
-    public static void Check(RpcException failure, History.Outcome outcome, object what, Action<Law, string> fail)
+    public static void Check(RpcException failure, Outcome outcome, object what, Action<Law, string> fail)
     {
         if (outcome.IsUnknown && failure.StatusCode is not (
                 StatusCode.Unavailable or StatusCode.DeadlineExceeded or StatusCode.Cancelled

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Clusters;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Describes an exception that broke an execution.</summary>
 internal static class ExceptionText

@@ -1,23 +1,9 @@
 using System.Runtime.ExceptionServices;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Determinism;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Clients;
-using Vigil.Sim.Harness.Clusters.Embedded;
-using Vigil.Sim.Harness.Clusters.Faults;
-using Vigil.Sim.Harness.Clusters.Invariants;
-using Vigil.Sim.Harness.Clusters.Probes;
-using Vigil.Sim.Harness.Clusters.Servers;
-using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.Workloads;
-using Vigil.Sim.Harness.Workloads.Faults;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Clusters;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// One run of the whole system (servers, clients, network and faults) under one scheduler, judged at the end.

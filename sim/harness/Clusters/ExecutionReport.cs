@@ -1,12 +1,6 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Schedules;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Workloads;
-using Vigil.Sim.Strategies.Estimates;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Clusters;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The result of an execution.</summary>
 /// <param name="Workload">The scripts and faults that were run.</param>

@@ -1,10 +1,7 @@
 using System.Globalization;
 using Vigil.Model;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Workloads;
 
-namespace Vigil.Sim.Harness.Clusters;
+namespace Vigil.Sim.Harness;
 
 /// <summary>A line of the trace of a history.</summary>
 /// <param name="Seq">The sequence number at which it begins.</param>

@@ -1,6 +1,4 @@
-using Vigil.Sim.Harness.Workloads;
-
-namespace Vigil.Sim.Harness.Clusters;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The time limits of an execution's phases, in virtual time.</summary>
 /// <param name="Healing">

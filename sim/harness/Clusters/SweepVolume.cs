@@ -1,7 +1,4 @@
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Clusters.Servers;
-
-namespace Vigil.Sim.Harness.Clusters;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The amount of work done in the virtual time of executions.</summary>
 /// <param name="Busy">

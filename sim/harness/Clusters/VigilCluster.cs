@@ -1,16 +1,9 @@
 using Grpc.Core;
 using Vigil.Core;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Faults;
-using Vigil.Sim.Harness.Clusters.Invariants;
-using Vigil.Sim.Harness.Clusters.Servers;
-using Vigil.Sim.Harness.Workloads;
-using Vigil.Sim.Harness.Workloads.Faults;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Clusters;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// A cluster in the world that users get. Its size, settings and faults are drawn as those of a sweep are, and the laws

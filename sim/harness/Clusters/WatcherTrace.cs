@@ -1,10 +1,8 @@
 using System.Runtime.CompilerServices;
 using Vigil.Core;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Clusters;
+namespace Vigil.Sim.Harness;
 
 /// <summary>A change of a server-side watcher's state or next revision.</summary>
 /// <param name="Place">The position among the messages and history records.</param>

@@ -1,6 +1,6 @@
 using Vigil.Raft;
 
-namespace Vigil.Sim.Harness.Instrumentation;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The seeded bug (mutant) that an execution runs with.</summary>
 /// <param name="Name">The name of its file in <c>sim/mutants/patches</c>; null or empty for none.</param>

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Vigil.Sim.Harness.Instrumentation;
+namespace Vigil.Sim.Harness;
 
 /// <summary>A basic block of <c>impl</c>: instructions that are only entered at the first one.</summary>
 /// <param name="File">The path of its source in the repository.</param>

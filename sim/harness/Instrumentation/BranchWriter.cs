@@ -4,9 +4,9 @@ using dnlib.DotNet;
 using dnlib.DotNet.Emit;
 using dnlib.DotNet.Pdb;
 using dnlib.DotNet.Writer;
-using Vigil.Sim.Control.Races;
+using Vigil.Sim.RaceFinder;
 
-namespace Vigil.Sim.Harness.Instrumentation;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Writes copies of assemblies that call <see cref="Branches.Reach"/> in each of their branches.</summary>
 internal sealed partial class BranchWriter

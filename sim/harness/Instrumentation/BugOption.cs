@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Instrumentation;
+namespace Vigil.Sim.Harness;
 
 /// <summary>A deliberate bug that a search switches on by a setting instead of a patch.</summary>
 internal enum BugOption

@@ -1,7 +1,7 @@
 using System.Reflection;
 using System.Runtime.Loader;
 
-namespace Vigil.Sim.Harness.Instrumentation;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// Loads this program again, with assemblies that have the deliberate bugs, or that record their branches. What ships

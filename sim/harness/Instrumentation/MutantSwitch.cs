@@ -1,7 +1,7 @@
 using System.Reflection;
 using Vigil.Seams;
 
-namespace Vigil.Sim.Harness.Instrumentation;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Accesses the switch of a build with mutants or deliberate bugs; other builds have none.</summary>
 internal sealed class MutantSwitch

@@ -2,9 +2,8 @@ using System.Collections;
 using System.Globalization;
 using System.Reflection;
 using System.Text;
-using Vigil.Sim.Harness.Workloads.Faults;
 
-namespace Vigil.Sim.Harness.Workloads;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Formats values as C# expressions that create them: numbers, strings, lists and records.</summary>
 /// <remarks>
@@ -37,9 +36,7 @@ internal static class CSharpLiteral
 
     /// <summary>The type's name, qualified unless generated tests import its namespace.</summary>
     private static string NameOf(Type type) =>
-        type.Namespace == typeof(Workload).Namespace || type.Namespace == typeof(FaultStep).Namespace
-            ? type.Name
-            : type.FullName ?? type.Name;
+        type.Namespace == typeof(Workload).Namespace ? type.Name : type.FullName ?? type.Name;
 
     private static string Quote(string text)
     {

@@ -1,6 +1,6 @@
 using Vigil.Model;
 
-namespace Vigil.Sim.Harness.Workloads;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// Edge-case keys and range ends: <c>0x00</c> and keys that start with it, which programs confuse with no key or all

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Workloads;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Whether a workload runs on a <see cref="Vigil.Embedded.VigilStore"/>.</summary>
 internal enum Embedding

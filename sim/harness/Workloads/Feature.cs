@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Workloads;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Something that only some workloads, or only some of their steps, have.</summary>
 /// <param name="Site">The site of the choice that decides it. Corpus files name the sites.</param>

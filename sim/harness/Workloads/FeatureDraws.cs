@@ -1,6 +1,4 @@
-using Vigil.Sim.Harness.Workloads.Faults;
-
-namespace Vigil.Sim.Harness.Workloads;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Draws the features of a workload that need related options, steps and faults.</summary>
 /// <param name="random">Makes the choices.</param>

@@ -1,6 +1,4 @@
-using Vigil.Sim.Harness.Workloads.Faults;
-
-namespace Vigil.Sim.Harness.Workloads;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The workloads of benchmarks, which are always the same.</summary>
 internal static class FixedWorkloads

@@ -1,6 +1,6 @@
 using Vigil.Model;
 
-namespace Vigil.Sim.Harness.Workloads;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The sort orders that a read may request.</summary>
 internal static class ReadOrders

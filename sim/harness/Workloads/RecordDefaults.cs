@@ -1,7 +1,7 @@
 using System.Collections;
 using System.Reflection;
 
-namespace Vigil.Sim.Harness.Workloads;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Compares a record with the one that its constructor alone would create.</summary>
 internal static class RecordDefaults

@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
 using Vigil.Model;
 
-namespace Vigil.Sim.Harness.Workloads;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// One step of a client's script. Keys are numbers: 0 is <c>k0</c>, and negative ones are <see cref="EdgeCaseKeys"/>.

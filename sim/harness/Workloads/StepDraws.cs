@@ -1,6 +1,6 @@
 using Vigil.Model;
 
-namespace Vigil.Sim.Harness.Workloads;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Draws the steps of a workload's scripts.</summary>
 internal sealed class StepDraws(WorkloadRandom random, WorkloadProfile profile, WorldOptions world)

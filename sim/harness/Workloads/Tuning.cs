@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Workloads;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Options of servers and clients that are off by default, and limits that only large loads reach.</summary>
 [Flags]

@@ -1,6 +1,4 @@
-using Vigil.Sim.Harness.Workloads.Faults;
-
-namespace Vigil.Sim.Harness.Workloads;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The external inputs of an execution: the clients' scripts and the faults.</summary>
 /// <param name="World">The environment.</param>

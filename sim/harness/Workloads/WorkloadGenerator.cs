@@ -1,7 +1,6 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Workloads.Faults;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Workloads;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Draws a workload with the weights of a <see cref="WorkloadProfile"/>.</summary>
 internal static class WorkloadGenerator

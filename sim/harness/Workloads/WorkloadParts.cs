@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Workloads;
+namespace Vigil.Sim.Harness;
 
 /// <summary>A list within a workload from which any run of items can be removed.</summary>
 /// <param name="Count">Returns the number of items.</param>

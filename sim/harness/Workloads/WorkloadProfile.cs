@@ -1,7 +1,6 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Workloads.Faults;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Workloads;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The weights with which the steps, options and faults of workloads are drawn.</summary>
 /// <remarks>

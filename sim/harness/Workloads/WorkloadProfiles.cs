@@ -1,6 +1,4 @@
-using Vigil.Sim.Harness.Workloads.Faults;
-
-namespace Vigil.Sim.Harness.Workloads;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The table of workloads: those of the three main properties, and the scopes of the suites.</summary>
 /// <remarks>

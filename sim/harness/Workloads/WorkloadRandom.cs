@@ -1,6 +1,6 @@
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Workloads;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Draws the choices of a workload, each from a choice site of its own.</summary>
 internal sealed class WorkloadRandom(ChoiceStream choices, ChoiceKind kind = ChoiceKind.Workload, string prefix = "")

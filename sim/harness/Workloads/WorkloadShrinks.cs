@@ -1,6 +1,4 @@
-using Vigil.Sim.Harness.Workloads.Faults;
-
-namespace Vigil.Sim.Harness.Workloads;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Generates smaller variants of a workload, starting with the largest reductions.</summary>
 internal static class WorkloadShrinks

@@ -1,9 +1,8 @@
 using System.Text.Json.Serialization;
 using Vigil.Core;
 using Vigil.Server;
-using Vigil.Sim.Harness.Workloads.Faults;
 
-namespace Vigil.Sim.Harness.Workloads;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The environment of an execution: everything except the clients' scripts and the faults.</summary>
 internal sealed record WorldOptions

@@ -3,7 +3,7 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using Vigil.Core;
 
-namespace Vigil.Sim.Harness.ModelChecking.Hashing;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>Compiles functions that hash fields and items. Reflection would be too slow for every step.</summary>
 internal static class FieldHashers

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.ModelChecking.Hashing;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>A 64-bit hash of a sequence of numbers, which is the same in every process.</summary>
 internal static class Hash64

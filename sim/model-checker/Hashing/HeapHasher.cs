@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Vigil.Core;
 
-namespace Vigil.Sim.Harness.ModelChecking.Hashing;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>Hashes everything that is reachable from an object, including suspended async methods.</summary>
 /// <remarks>

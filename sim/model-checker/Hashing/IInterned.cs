@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.ModelChecking.Hashing;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>An object that a number describes. Only that number is hashed.</summary>
 internal interface IInterned

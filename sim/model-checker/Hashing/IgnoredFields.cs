@@ -6,11 +6,11 @@ using Vigil.Client;
 using Vigil.Client.Merging;
 using Vigil.Core;
 using Vigil.Raft;
+using Vigil.Replica;
 using Vigil.Seams;
 using Vigil.Server;
-using Vigil.Server.Auth;
 
-namespace Vigil.Sim.Harness.ModelChecking.Hashing;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>Everything that the state hash leaves out, because it doesn't affect later behavior.</summary>
 /// <remarks>
@@ -35,8 +35,8 @@ internal static class IgnoredFields
         typeof(OpCounts), typeof(ValueReader), typeof(PageCounts),
 
         // No scope has users, leases, alarms or a memory limit for calls.
-        typeof(AuthStore), typeof(Authenticator), typeof(Lessor), typeof(Alarms), typeof(Server.Memory.MemoryAccount),
-        typeof(Server.Memory.StoreBudget), typeof(MemoryTally),
+        typeof(AuthStore), typeof(Authenticator), typeof(Lessor), typeof(Alarms), typeof(MemoryAccount),
+        typeof(StoreBudget), typeof(MemoryTally),
     ];
 
     private static readonly (Type? Type, string[] Names)[] Fields =

@@ -3,7 +3,7 @@ using System.Runtime.ExceptionServices;
 using Google.Protobuf;
 using Vigil.Core;
 
-namespace Vigil.Sim.Harness.ModelChecking.Hashing;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>Hashes the objects of one type.</summary>
 /// <param name="Tag">Distinguishes the type from other types. All collections have the same tag.</param>

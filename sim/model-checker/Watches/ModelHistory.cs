@@ -1,10 +1,8 @@
 using Vigil.Model;
 using Vigil.Server.Mapping;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Clients;
-using Vigil.Sim.Harness.ModelChecking.Hashing;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.ModelChecking.Watches;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>A sequence of writes, with the state and the changes that the reference model gives for it.</summary>
 /// <remarks>The histories of a search form a tree, so the model runs once for each sequence. Not thread-safe.</remarks>

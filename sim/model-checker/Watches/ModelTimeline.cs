@@ -1,6 +1,6 @@
 using Vigil.Model;
 
-namespace Vigil.Sim.Harness.ModelChecking.Watches;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>The writes and the compactions of one store, in a form that is cheap to hash.</summary>
 internal sealed class ModelTimeline : IStoreHistory

@@ -1,10 +1,9 @@
 using Vigil.Core;
 using Vigil.Model;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Clients;
-using static Vigil.Sim.Harness.ModelChecking.StateViolation;
+using Vigil.Sim.Harness;
+using static Vigil.Sim.ModelChecker.StateViolation;
 
-namespace Vigil.Sim.Harness.ModelChecking.Watches;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>The real store and the reference model, which get the same writes and compactions.</summary>
 internal sealed class ModeledStore

@@ -1,7 +1,6 @@
 using Vigil.Core;
-using Vigil.Sim.Harness.ModelChecking.Hashing;
 
-namespace Vigil.Sim.Harness.ModelChecking.Watches;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>The bounds that all searches of watches have. Each count is a maximum for one path.</summary>
 /// <param name="Name">The name in commands and schedule files.</param>

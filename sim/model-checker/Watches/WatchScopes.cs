@@ -1,12 +1,10 @@
-using Vigil.Sim.Harness.ModelChecking.Watches.Clients;
-using Vigil.Sim.Harness.ModelChecking.Watches.Streams;
-using static Vigil.Sim.Harness.ModelChecking.Situations;
-using static Vigil.Sim.Harness.ModelChecking.Watches.Clients.MemberRole;
-using static Vigil.Sim.Harness.ModelChecking.Watches.WatchScope;
-using static Vigil.Sim.Harness.ModelChecking.Watches.WatchShapes;
-using static Vigil.Sim.Harness.ModelChecking.Watches.WriteKind;
+using static Vigil.Sim.ModelChecker.Situations;
+using static Vigil.Sim.ModelChecker.MemberRole;
+using static Vigil.Sim.ModelChecker.WatchScope;
+using static Vigil.Sim.ModelChecker.WatchShapes;
+using static Vigil.Sim.ModelChecker.WriteKind;
 
-namespace Vigil.Sim.Harness.ModelChecking.Watches;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>The scopes in which every state of the watch is checked.</summary>
 internal static class WatchScopes

@@ -1,7 +1,7 @@
 using Vigil.Model;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.ModelChecking.Watches;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>The watches of the scopes. Each action chooses the start revision.</summary>
 internal static class WatchShapes

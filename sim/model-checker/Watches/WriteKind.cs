@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.ModelChecking.Watches;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>The writes that a scope can make to the keys <c>a</c> and <c>b</c>.</summary>
 internal enum WriteKind

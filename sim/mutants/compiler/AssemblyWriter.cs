@@ -5,7 +5,7 @@ using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.Emit;
 
-namespace Vigil.Sim.Mutation;
+namespace Vigil.Sim.Mutants;
 
 /// <summary>Compiles changed sources to an assembly that can take the place of the project's own.</summary>
 internal static class AssemblyWriter

@@ -2,7 +2,7 @@ using System.Reflection;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 
-namespace Vigil.Sim.Mutation;
+namespace Vigil.Sim.Mutants;
 
 /// <summary>
 /// Runs the source generators that complete the sources, such as the one that implements logging methods. They come

@@ -1,6 +1,6 @@
 using Microsoft.CodeAnalysis;
 
-namespace Vigil.Sim.Mutation;
+namespace Vigil.Sim.Mutants;
 
 /// <summary>A mutation operator, which proposes changes for one syntax node at a time.</summary>
 internal interface IMutationOperator

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Mutation;
+namespace Vigil.Sim.Mutants;
 
 /// <summary>A change of the sources that is activated by its number.</summary>
 /// <param name="Id">The number, from 1. Numbers may be missing where changes did not compile.</param>

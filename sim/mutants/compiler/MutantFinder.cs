@@ -4,9 +4,8 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
-using Vigil.Sim.Mutation.Operators;
 
-namespace Vigil.Sim.Mutation;
+namespace Vigil.Sim.Mutants;
 
 /// <summary>Finds and numbers the possible mutations of a file.</summary>
 internal sealed partial class MutantFinder

@@ -2,8 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
-using Vigil.Sim.Mutation;
-using Vigil.Sim.Mutation.Bugs;
+using Vigil.Sim.Mutants;
 
 SourceProject[] patchable = [SourceProject.Seams, .. SourceProject.All];
 if (args is ["refresh"])

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Mutation;
+namespace Vigil.Sim.Mutants;
 
 /// <summary>A project whose sources are mutated.</summary>
 /// <param name="Name">The name of its assembly.</param>

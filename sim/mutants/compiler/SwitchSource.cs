@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Vigil.Sim.Mutation;
+namespace Vigil.Sim.Mutants;
 
 /// <summary>The source of the switch, a class that only exists in builds with mutants or deliberate bugs.</summary>
 internal static class SwitchSource

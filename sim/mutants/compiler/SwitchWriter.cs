@@ -3,7 +3,7 @@ using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
-namespace Vigil.Sim.Mutation;
+namespace Vigil.Sim.Mutants;
 
 /// <summary>Rewrites a file so that the switch selects between the original code and every mutant.</summary>
 /// <remarks>

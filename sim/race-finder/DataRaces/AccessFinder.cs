@@ -1,8 +1,7 @@
 using dnlib.DotNet;
 using dnlib.DotNet.Emit;
-using Vigil.Sim.Control.Instrumentation;
 
-namespace Vigil.Sim.Control.Races;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>A shared-memory access of an instruction.</summary>
 /// <param name="Use">The access.</param>

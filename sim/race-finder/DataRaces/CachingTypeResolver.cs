@@ -1,6 +1,6 @@
 using dnlib.DotNet;
 
-namespace Vigil.Sim.Control.Races;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Resolves each type reference of a module once.</summary>
 /// <remarks>

@@ -1,7 +1,7 @@
 using dnlib.DotNet;
 using dnlib.DotNet.Emit;
 
-namespace Vigil.Sim.Control.Races;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Finds the places that <see cref="ThreadCoverage"/> measures although they access no memory.</summary>
 internal static class CoverageMarkers

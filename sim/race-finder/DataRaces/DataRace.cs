@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Vigil.Sim.Control.Races;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Two uses of the same object that two threads were about to do at once, one of them a write.</summary>
 /// <param name="One">The use before which a thread was paused.</param>

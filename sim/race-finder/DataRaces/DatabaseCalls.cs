@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 using dnlib.DotNet;
 using dnlib.DotNet.Emit;
 
-namespace Vigil.Sim.Control.Races;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Recognizes the calls that may run a command of ADO.NET, and so of everything that is built on it.</summary>
 internal static partial class DatabaseCalls

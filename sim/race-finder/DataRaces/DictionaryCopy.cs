@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Control.Races;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// A call such as <c>ToList</c> that copies a concurrent dictionary. .NET reads <c>Count</c> and then calls

@@ -1,10 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
 using dnlib.DotNet.Writer;
-using Vigil.Sim.Control.Instrumentation;
-using Vigil.Sim.Control.Runners;
 
-namespace Vigil.Sim.Control.Races;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Instrumented copies of assemblies, which are kept until the assembly is built again.</summary>
 /// <remarks>

@@ -1,4 +1,6 @@
-namespace Vigil.Sim.Control.Races;
+using Vigil.Sim.Control;
+
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Reads the list of the data races that a user knows to be harmless.</summary>
 internal static class KnownRaces

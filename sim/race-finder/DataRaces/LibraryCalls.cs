@@ -1,8 +1,7 @@
 using dnlib.DotNet;
-using Vigil.Sim.Control.Instrumentation;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control.Races;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Recognizes the state that a call reaches through code that is not instrumented.</summary>
 /// <remarks>

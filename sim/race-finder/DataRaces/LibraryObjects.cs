@@ -2,9 +2,9 @@ using System.Collections;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control.Races;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Resolves the accesses of <see cref="LibraryCalls"/> by the run-time type of their object.</summary>
 /// <remarks>Called only by the thread that has the turn.</remarks>

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Control.Races;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Knows which classes of .NET's base library are not thread-safe, and which of their members write.</summary>
 internal static class LibraryTypes

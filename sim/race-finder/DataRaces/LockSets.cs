@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Control.Races;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Tells which of the locks of an execution the current thread holds, as a set of bits.</summary>
 internal sealed class LockSets

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Control.Races;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Finds the data races of one execution.</summary>
 /// <remarks>

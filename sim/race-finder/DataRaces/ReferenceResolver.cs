@@ -1,6 +1,6 @@
 using dnlib.DotNet;
 
-namespace Vigil.Sim.Control.Races;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Opens the assemblies that an instrumented assembly references, to look up their types and fields.</summary>
 /// <param name="folders">The folders to search after the base library, in order.</param>

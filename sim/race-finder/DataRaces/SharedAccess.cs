@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using System.Runtime.CompilerServices;
-using Vigil.Sim.Control.Instrumentation;
-using Vigil.Sim.Control.Machines;
+using Vigil.Sim.RaceFinder;
 
 namespace Vigil.Sim.Control.Races;
 

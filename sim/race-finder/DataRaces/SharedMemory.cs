@@ -1,8 +1,7 @@
 using dnlib.DotNet;
 using dnlib.DotNet.Emit;
-using Vigil.Sim.Control.Instrumentation;
 
-namespace Vigil.Sim.Control.Races;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Recognizes uses of memory that is no field of a class: elements of arrays, fields of structs, and whatever a

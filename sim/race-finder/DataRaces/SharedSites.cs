@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Control.Races;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// The places in code at which threads were seen to share something, over all executions of a search.

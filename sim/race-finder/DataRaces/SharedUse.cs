@@ -1,7 +1,7 @@
 using System.Globalization;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control.Races;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>How code uses what threads may share.</summary>
 internal enum UseKind

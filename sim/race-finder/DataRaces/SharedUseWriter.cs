@@ -2,12 +2,9 @@ using dnlib.DotNet;
 using dnlib.DotNet.Emit;
 using dnlib.DotNet.Pdb;
 using dnlib.DotNet.Writer;
-using Vigil.Sim.Control.Instrumentation;
-using Vigil.Sim.Control.Machines;
-using Vigil.Sim.Control.Reports;
-using Vigil.Sim.Framework;
+using Vigil.Sim.Control.Races;
 
-namespace Vigil.Sim.Control.Races;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Writes a copy of an assembly that calls <see cref="SharedAccess"/> before it uses what threads may share.

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Vigil.Sim.Control.Races;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>The uses of all instrumented assemblies of this process, by the numbers that their code passes.</summary>
 /// <remarks>

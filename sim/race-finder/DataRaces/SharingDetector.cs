@@ -1,6 +1,6 @@
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control.Races;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Finds the places at which a pause can matter: two steps use the same object there at nearly the same time, one of

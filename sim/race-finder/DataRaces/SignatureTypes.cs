@@ -1,6 +1,6 @@
 using dnlib.DotNet;
 
-namespace Vigil.Sim.Control.Races;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>The types in a member's signature, as the code that uses the member sees them.</summary>
 internal static class SignatureTypes

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Control.Races;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>A public member, a lock, or a volatile or interlocked access in the projects under test.</summary>
 /// <param name="Class">The name of its class, without a namespace.</param>

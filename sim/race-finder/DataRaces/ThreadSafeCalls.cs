@@ -1,7 +1,7 @@
 using dnlib.DotNet;
 using dnlib.DotNet.Emit;
 
-namespace Vigil.Sim.Control.Races;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Recognizes calls to the thread-safe types of .NET, to its caches and to files. Each call is atomic, but another

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Control.Races;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>The accesses that conflicted without a common lock, over all executions of a search.</summary>
 /// <remarks>This is the lockset rule of Eraser (Savage et al., 1997). It only guides the search.</remarks>

@@ -1,6 +1,4 @@
-using Vigil.Sim.Control.Runners;
-
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// The answer to a database command, as a later step. SQLite answers at once, where a server would let other work run.

@@ -1,9 +1,8 @@
 using System.Globalization;
-using Vigil.Sim.Control.Sockets;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Control;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Injects faults around an unmodified test, when and how the search chooses. Value 0 is always the mildest.

@@ -1,6 +1,4 @@
-using Vigil.Sim.Control.Machines;
-
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>A fault of an HTTP request.</summary>
 /// <param name="IsSent">False when the request does not arrive.</param>

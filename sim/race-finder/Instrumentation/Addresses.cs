@@ -1,8 +1,7 @@
 using dnlib.DotNet;
 using dnlib.DotNet.Emit;
-using Vigil.Sim.Control.Races;
 
-namespace Vigil.Sim.Control.Instrumentation;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Determines the origin of the addresses that the instructions of a method use.</summary>
 internal sealed class Addresses

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Control.Instrumentation;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>How much is recorded about what steps touch.</summary>
 internal enum FootprintDetail

@@ -1,6 +1,6 @@
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control.Instrumentation;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Records what the steps of one execution touch.</summary>
 /// <remarks>

@@ -1,8 +1,8 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control.Instrumentation;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Knows which code reports what it touches.</summary>
 /// <remarks>Called only by the thread that has the turn, and while assemblies are loaded.</remarks>

@@ -1,6 +1,6 @@
 using dnlib.DotNet;
 
-namespace Vigil.Sim.Control.Instrumentation;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// What calls to code that is not instrumented touch. Calls that are not known here may touch anything.

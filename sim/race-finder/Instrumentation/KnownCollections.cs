@@ -1,6 +1,6 @@
 using dnlib.DotNet;
 
-namespace Vigil.Sim.Control.Instrumentation;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Recognizes calls to collections that touch only the contents: they use no comparer, delegate or other collection.

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control.Instrumentation;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Names objects by the steps that created them, so that each has the same name in all executions that contain it.

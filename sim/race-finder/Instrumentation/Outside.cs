@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Control.Instrumentation;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>What an operation touches besides fields and what the hooks see.</summary>
 internal enum Outside

@@ -2,7 +2,7 @@ using dnlib.DotNet;
 using dnlib.DotNet.Emit;
 using Vigil.Sim.Control.Races;
 
-namespace Vigil.Sim.Control.Instrumentation;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Makes instrumented code also report the objects that it creates, and the operations that don't report what they

@@ -1,8 +1,8 @@
 using System.Text;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Control.Machines;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Stops a thread before a send, a file change or a database command, so that a fault begins there.</summary>
 /// <remarks>Called only by the thread that has the turn.</remarks>

@@ -1,8 +1,8 @@
 using System.Runtime.InteropServices;
 
-namespace Vigil.Sim.Control.Machines;
+namespace Vigil.Sim.RaceFinder;
 
-/// <summary>A call of one of <see cref="Framework.HookedMethods.FileCalls"/>, with its first arguments.</summary>
+/// <summary>A call of one of <see cref="HookedMethods.FileCalls"/>, with its first arguments.</summary>
 internal readonly record struct FileCall(string Name, nint A, nint B, nint C, nint D)
 {
     /// <summary>The flags of <c>Open</c>, as .NET numbers them.</summary>

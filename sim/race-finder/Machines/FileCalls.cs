@@ -1,10 +1,8 @@
 using System.Runtime.InteropServices;
-using Vigil.Sim.Control.Sockets;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Disk;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Control.Machines;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Applies the native calls by which .NET changes files to the image of a machine's disk. Unless they fail there, the

@@ -1,7 +1,7 @@
 using System.Globalization;
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control.Machines;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>A kind of call before which a fault can begin: what one machine does to one peer, file or table.</summary>
 /// <param name="Disturbance">The number of the call of <c>Disturb</c>, from 1.</param>

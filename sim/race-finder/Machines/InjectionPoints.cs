@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Vigil.Sim.Control.Machines;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>The injection points that a search has seen before the first fault of its executions.</summary>
 /// <remarks>

@@ -2,12 +2,10 @@ using System.Net;
 using System.Reflection;
 using System.Runtime.InteropServices;
 using System.Runtime.Loader;
-using Vigil.Sim.Control.Runners;
-using Vigil.Sim.Control.Sockets;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Control.Machines;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Runs unmodified programs on the machines of one execution.</summary>
 /// <remarks>

@@ -1,9 +1,6 @@
-using Vigil.Sim.Control.Races;
-using Vigil.Sim.Control.Runners;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Testing;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control.Machines;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Tells what machines do besides messages and files: requests, database commands, and pauses of their threads. Their

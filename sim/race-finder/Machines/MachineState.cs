@@ -3,7 +3,7 @@ using System.Reflection;
 using System.Runtime.InteropServices;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Control.Machines;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>What .NET keeps once for each process, for one run of a machine's program.</summary>
 /// <param name="machine">The machine.</param>

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Vigil.Sim.Control.Machines;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>The absolute paths that are redirected into the folder of a machine.</summary>
 internal sealed unsafe class Mounts

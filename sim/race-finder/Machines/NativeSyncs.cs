@@ -4,7 +4,7 @@ using dnlib.DotNet;
 using dnlib.DotNet.Emit;
 using Vigil.Sim.Control.Races;
 
-namespace Vigil.Sim.Control.Machines;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Calls of the C library's <c>fsync</c>. Careful programs make them, since .NET can't sync a directory; a disk that

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Control.Machines;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Reports the changes that machines make outside their disks, which reach the developer's files.</summary>
 /// <remarks>Called only by the thread that has the turn.</remarks>

@@ -2,7 +2,7 @@ using dnlib.DotNet;
 using dnlib.DotNet.Emit;
 using Vigil.Sim.Control.Races;
 
-namespace Vigil.Sim.Control.Machines;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Rewrites the methods by which instrumented code would outlive its process, or share state.</summary>
 /// <remarks>The rewritten methods behave as before in a test without machines.</remarks>

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Vigil.Sim.Control.Machines;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Gives each simulated process its own connection pool behind a shared HTTP handler.</summary>
 /// <remarks>A static <see cref="HttpClient"/> exists once, but real processes would each have their own.</remarks>

@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
-namespace Vigil.Sim.Control.Machines;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>The files, database connections and finalizers that end with a simulated process.</summary>
 /// <remarks>

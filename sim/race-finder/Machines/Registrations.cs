@@ -1,9 +1,8 @@
 using System.Diagnostics.Metrics;
 using System.Diagnostics.Tracing;
 using System.Reflection;
-using Vigil.Sim.Control.Runners;
 
-namespace Vigil.Sim.Control.Machines;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// The static lists and events of .NET that hosts register with. A host that is killed never leaves them, and would

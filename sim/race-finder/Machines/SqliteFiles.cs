@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Control.Machines;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Applies mounts to the databases of SQLite, whose native code bypasses the hooks for files.</summary>
 /// <remarks>SQLite keeps its journals next to the database, so they follow it.</remarks>

@@ -1,6 +1,6 @@
 using System.Reflection;
 
-namespace Vigil.Sim.Control.Machines;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>The internals of .NET's <c>TimerQueueTimer</c>, on which all timers are based.</summary>
 internal static class TimerInternals

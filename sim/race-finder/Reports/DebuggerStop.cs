@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control.Reports;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Stops a debugger once, at the step that decides a failure, with the test's code on the stack if it can.

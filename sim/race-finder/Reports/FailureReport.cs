@@ -1,13 +1,10 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using Vigil.Sim.Control.Races;
-using Vigil.Sim.Control.Runners;
-using Vigil.Sim.Control.Workers;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Testing;
-using Vigil.Sim.Testing.Explain;
-using static Vigil.Sim.Testing.FailureSections;
+using static Vigil.Sim.Engine.FailureSections;
 
-namespace Vigil.Sim.Control.Reports;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Writes the failure of an unmodified test as text and as a page.</summary>
 internal static class FailureReport

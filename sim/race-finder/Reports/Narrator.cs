@@ -1,11 +1,8 @@
 using System.Globalization;
 using System.Reflection;
-using Vigil.Sim.Control.Races;
-using Vigil.Sim.Control.Runners;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Testing;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control.Reports;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Tells the steps of an execution in the names and lines of the code under test.</summary>
 /// <remarks>

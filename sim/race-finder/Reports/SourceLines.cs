@@ -4,9 +4,9 @@ using System.Runtime.CompilerServices;
 using dnlib.DotNet;
 using dnlib.DotNet.Emit;
 using dnlib.DotNet.Pdb;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control.Reports;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Finds the lines of code that is on no stack, in the symbols of its assembly.</summary>
 internal static class SourceLines

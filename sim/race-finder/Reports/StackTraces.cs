@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
-using Vigil.Sim.Control.Runners;
 
-namespace Vigil.Sim.Control.Reports;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Writes the stack trace of a test's exception without the frames of the simulator and of assertions.
@@ -13,6 +12,7 @@ internal static partial class StackTraces
 
     private static readonly string[] Outside =
     [
+        "at Vigil.Sim.RaceFinder.",
         "at Vigil.Sim.Control.", "at Vigil.Sim.Engine.", "at Vigil.Sim.Testing.", "at Xunit.", "at NUnit.", "at TUnit.",
         "at Microsoft.VisualStudio.Test", "at InvokeStub_", "--- End of", "at System.Threading.ExecutionContext.",
         "at System.Threading.Tasks.Task`1.InnerInvoke", "at System.Threading.Tasks.Task.Execute",

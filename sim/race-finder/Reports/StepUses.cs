@@ -1,10 +1,9 @@
 using System.Globalization;
 using System.Reflection;
 using System.Runtime.Loader;
-using Vigil.Sim.Control.Races;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control.Reports;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Tells what a step has used: its database commands, its calls of caches, and the values of those fields at which any

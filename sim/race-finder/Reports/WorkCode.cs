@@ -1,9 +1,8 @@
 using System.Reflection;
 using System.Runtime.Loader;
-using Vigil.Sim.Control.Runners;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control.Reports;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>The code of a test or a package that a work item of the pool will run.</summary>
 /// <param name="Method">The method; for an async method, that of its state machine.</param>

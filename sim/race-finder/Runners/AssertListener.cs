@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Vigil.Sim.Control.Runners;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Turns a failed <c>Debug.Assert</c> into an exception, as <c>dotnet test</c> does.</summary>
 internal sealed class AssertListener : DefaultTraceListener

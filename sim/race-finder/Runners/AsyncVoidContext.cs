@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Control.Runners;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Detects when an <c>async void</c> method ends, and what it throws: .NET reports that only to the synchronization

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Control.Runners;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Identifies the assemblies of the simulated etcd, in tests that use Vigil.Simulation.Etcd.</summary>
 /// <remarks>Its server is part of the simulated environment, and runs on the seams of the simulator.</remarks>

@@ -1,6 +1,6 @@
 using System.Reflection;
 
-namespace Vigil.Sim.Control.Runners;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Finds and runs the tests of one framework in an assembly.</summary>
 internal interface ITestRunner

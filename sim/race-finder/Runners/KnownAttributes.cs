@@ -1,6 +1,6 @@
 using System.Reflection;
 
-namespace Vigil.Sim.Control.Runners;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>What an attribute means to a test.</summary>
 internal enum Role

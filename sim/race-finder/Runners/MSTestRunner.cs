@@ -1,8 +1,8 @@
 using System.Reflection;
 using System.Xml.Linq;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control.Runners;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Lets MSTest find, run and judge tests, through its adapter for <c>dotnet test</c>.</summary>
 internal sealed class MSTestRunner : ITestRunner
@@ -66,7 +66,7 @@ internal sealed class MSTestRunner : ITestRunner
     {
         var name = $"{test.Get("FullyQualifiedName")}";
         var type = _tests.Named(name[..name.LastIndexOf('.')]);
-        var method = type.GetMethods(TestAssembly.Any).First(one => one.Name == name[(name.LastIndexOf('.') + 1)..]);
+        var method = type.GetMethods(LoadedTests.Any).First(one => one.Name == name[(name.LastIndexOf('.') + 1)..]);
         var row = $"{test.Get("DisplayName")}";
         row = row.StartsWith($"{method.Name} (", StringComparison.Ordinal) ? row[(method.Name.Length + 2)..^1] : row;
         return (KnownAttributes.Find(method, Role.Skip) ?? KnownAttributes.Find(type, Role.Skip)) is not null

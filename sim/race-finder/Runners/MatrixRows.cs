@@ -1,8 +1,8 @@
 using System.Reflection;
-using Vigil.Sim.Engine.Scheduling;
-using static Vigil.Sim.Control.Runners.KnownAttributes;
+using Vigil.Sim.Engine;
+using static Vigil.Sim.RaceFinder.KnownAttributes;
 
-namespace Vigil.Sim.Control.Runners;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Creates the rows of a TUnit test that has <c>[MatrixDataSource]</c>.</summary>
 internal static class MatrixRows

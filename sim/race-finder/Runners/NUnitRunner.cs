@@ -1,7 +1,7 @@
 using System.Reflection;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control.Runners;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Lets NUnit find, run and judge tests, through the interface that its own runners use.</summary>
 /// <param name="tests">The test assembly.</param>

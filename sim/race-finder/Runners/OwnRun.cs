@@ -4,11 +4,10 @@ using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 using System.Runtime.Loader;
 using Vigil.Sim.Control.Races;
-using Vigil.Sim.Control.Reports;
-using Vigil.Sim.Engine.Scheduling;
-using static Vigil.Sim.Control.Runners.KnownAttributes;
+using Vigil.Sim.Engine;
+using static Vigil.Sim.RaceFinder.KnownAttributes;
 
-namespace Vigil.Sim.Control.Runners;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Runs a test of <see cref="OwnRunner"/>, with all that is set up and cleaned up around it.</summary>
 internal sealed class OwnRun

@@ -1,10 +1,10 @@
 using System.Collections;
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using Vigil.Sim.Engine.Scheduling;
-using static Vigil.Sim.Control.Runners.KnownAttributes;
+using Vigil.Sim.Engine;
+using static Vigil.Sim.RaceFinder.KnownAttributes;
 
-namespace Vigil.Sim.Control.Runners;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Finds the tests of TUnit, whose engine is a whole program, and of MSTest without its adapter; runs plain methods.
@@ -21,7 +21,7 @@ internal sealed class OwnRunner(IReadOnlyList<Type> types, Dictionary<string, st
     [
         .. from one in type is null ? types : [type]
            where !one.ContainsGenericParameters && (!one.IsAbstract || one.IsSealed) && Find(one, Role.Skip) is null
-           from method in one.GetMethods(TestAssembly.Any)
+           from method in one.GetMethods(LoadedTests.Any)
            where method.IsPublic && Find(method, Role.Skip) is null && method.GetCustomAttributes().Any(
                its => its.IsA($"{TUnit}TestAttribute") || (findsMSTest && its.IsA($"{MSTest}TestMethodAttribute")))
            from test in CasesOf(one, method)

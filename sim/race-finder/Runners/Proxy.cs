@@ -1,6 +1,6 @@
 using System.Reflection;
 
-namespace Vigil.Sim.Control.Runners;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Implements an interface of a test framework, of whichever version, by a function.</summary>
 internal class Proxy : DispatchProxy

@@ -1,7 +1,8 @@
 using System.Xml;
 using System.Xml.Linq;
+using Vigil.Sim.Control;
 
-namespace Vigil.Sim.Control.Runners;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>The parts of a .runsettings file that tests see.</summary>
 /// <param name="Variables">The environment variables.</param>

@@ -1,14 +1,14 @@
 using System.Reflection;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Control.Runners;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>An unmodified test: a method, or a row of a theory.</summary>
 /// <param name="Type">Its class.</param>
 /// <param name="Method">Its method.</param>
 /// <param name="RunAsync">
 /// Runs it once as if it were the only one, with new fixtures and all that is set up and cleaned up around it. Throws
-/// its failure, or an <see cref="Engine.Scheduling.UncontrolledException"/> if it skips itself or can't be run.
+/// its failure, or an <see cref="Engine.UncontrolledException"/> if it skips itself or can't be run.
 /// </param>
 internal sealed record TestCase(Type Type, MethodInfo Method, Func<Task> RunAsync)
 {

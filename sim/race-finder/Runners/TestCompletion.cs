@@ -1,7 +1,7 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 
-namespace Vigil.Sim.Control.Runners;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Waits for the end of a test, whatever its method returns.</summary>
 internal static class TestCompletion

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Vigil.Sim.Control.Runners;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>The failure of a test as its framework reports it, which is in words.</summary>
 /// <param name="typeName">The name of the exception's type, with or without its namespace.</param>

@@ -3,11 +3,9 @@ using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
 using System.Runtime.Loader;
 using System.Text.Json;
-using Vigil.Sim.Control.Races;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Testing.Hosting;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control.Runners;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Loads a test assembly with the dependencies that the host of .NET would give it, whichever the simulator has.

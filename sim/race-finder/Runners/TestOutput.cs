@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Vigil.Sim.Control.Runners;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// What a test writes to the console and to its framework. It is kept only for the execution that a report tells, and

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Reflection;
 
-namespace Vigil.Sim.Control.Runners;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Converts the data of a theory's row to the parameters of its method: attributes can't hold values of every type,

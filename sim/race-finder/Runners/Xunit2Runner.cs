@@ -1,6 +1,6 @@
 using System.Reflection;
 
-namespace Vigil.Sim.Control.Runners;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>The runner for xunit 2.</summary>
 internal sealed class Xunit2Runner : XunitRunner

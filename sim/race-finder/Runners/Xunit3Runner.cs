@@ -1,7 +1,7 @@
 using System.Reflection;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control.Runners;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>The runner for xunit 3 and 4.</summary>
 internal sealed class Xunit3Runner : XunitRunner

@@ -1,8 +1,8 @@
 using System.Reflection;
 using System.Text.Json;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control.Runners;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Lets xunit find, run and judge tests, through the interface that its own runners use. This is what its versions

@@ -1,7 +1,7 @@
 using dnlib.DotNet;
 using dnlib.DotNet.Emit;
 
-namespace Vigil.Sim.Framework;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Rewrites the clocks of System.Private.CoreLib so that the controller can replace their readings.</summary>
 internal static class ClockWriter

@@ -2,8 +2,9 @@ using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
 using Vigil.Seams.Hosting;
+using Vigil.Sim.Framework;
 
-namespace Vigil.Sim.Framework;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>A copy of the installed .NET whose threading calls a controller. Programs run in it unmodified.</summary>
 /// <remarks>

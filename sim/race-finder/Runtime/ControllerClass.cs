@@ -1,7 +1,7 @@
 using dnlib.DotNet;
 using dnlib.DotNet.Emit;
 
-namespace Vigil.Sim.Framework;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>The base class of the controller, copied into System.Private.CoreLib.</summary>
 internal sealed class ControllerClass

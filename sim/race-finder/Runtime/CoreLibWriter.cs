@@ -3,8 +3,9 @@ using dnlib.DotNet.Emit;
 using dnlib.DotNet.MD;
 using dnlib.DotNet.Writer;
 using dnlib.PE;
+using Vigil.Sim.Framework;
 
-namespace Vigil.Sim.Framework;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Writes a System.Private.CoreLib whose threading calls the controller.</summary>
 /// <remarks>No type of .NET gets a new field, so that all types have the layout that the runtime expects.</remarks>

@@ -1,7 +1,8 @@
 using dnlib.DotNet;
 using dnlib.DotNet.Emit;
+using Vigil.Sim.Framework;
 
-namespace Vigil.Sim.Framework;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Rewrites an assembly of .NET so that it calls the controller before operations that reach outside the process.

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Vigil.Sim.Framework;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>A method of .NET that calls the controller.</summary>
 /// <param name="Type">The full name of its type.</param>

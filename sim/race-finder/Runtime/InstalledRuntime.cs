@@ -1,8 +1,9 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text.RegularExpressions;
+using Vigil.Sim.Framework;
 
-namespace Vigil.Sim.Framework;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>An installed shared framework of .NET.</summary>
 /// <param name="Root">The root folder of .NET, which has the <c>dotnet</c> host.</param>

@@ -1,7 +1,8 @@
 using dnlib.DotNet;
 using dnlib.DotNet.Emit;
+using Vigil.Sim.Framework;
 
-namespace Vigil.Sim.Framework;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Lets the controller answer the <see cref="HookedMethods.NativeCalls"/> of an assembly of .NET.</summary>
 internal static class NativeCallWriter

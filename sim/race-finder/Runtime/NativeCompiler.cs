@@ -1,8 +1,9 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Text;
+using Vigil.Sim.Framework;
 
-namespace Vigil.Sim.Framework;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Compiles an assembly ahead of time with crossgen2, which the SDK gets from NuGet. Otherwise each process would

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Framework;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Deletes the instrumented copies of runtimes that an update has removed. Each copy takes 100 MB.</summary>
 internal static class UnusedFrameworks

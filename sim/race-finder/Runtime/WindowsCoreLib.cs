@@ -1,7 +1,8 @@
 using dnlib.DotNet;
 using dnlib.DotNet.Emit;
+using Vigil.Sim.Framework;
 
-namespace Vigil.Sim.Framework;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Rewrites the parts of Windows' System.Private.CoreLib that bypass the hooks, so that they work as on Linux.

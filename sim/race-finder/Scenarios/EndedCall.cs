@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>How a call of a generated scenario ended.</summary>
 /// <param name="Operation">The name of the operation.</param>

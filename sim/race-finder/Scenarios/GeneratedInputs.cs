@@ -1,6 +1,6 @@
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>An input that a test generates in each execution, such as a scenario of concurrent calls.</summary>
 /// <param name="site">The site of its choices.</param>

@@ -1,7 +1,7 @@
 using System.Reflection;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>One run of a call in a generated scenario, including the work that the call starts.</summary>
 /// <param name="seed">The seed of the call's random values. It is the same in each run of the scenario.</param>

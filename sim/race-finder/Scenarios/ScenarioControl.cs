@@ -1,9 +1,6 @@
-using Vigil.Sim.Control.Instrumentation;
-using Vigil.Sim.Control.Races;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Gives a test that generates concurrent calls control over its execution.</summary>
 /// <remarks>Called by the test's own threads.</remarks>

@@ -1,11 +1,8 @@
 using System.Globalization;
-using Vigil.Sim.Control.Machines;
-using Vigil.Sim.Control.Races;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Strategies;
-using Vigil.Sim.Testing;
+using Vigil.Sim.Control;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control.Search;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Plans the executions of a search that needs no options. The first ones only vary the order of threads that wait.

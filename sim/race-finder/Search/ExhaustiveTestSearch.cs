@@ -1,11 +1,8 @@
 using System.Runtime.ExceptionServices;
-using Vigil.Sim.Control.Workers;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Strategies.Exhaust;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Control.Search;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Runs a test under all schedules, or under one of each class of equivalent schedules.</summary>
 internal static class ExhaustiveTestSearch

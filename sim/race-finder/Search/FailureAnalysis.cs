@@ -1,9 +1,7 @@
-using Vigil.Sim.Control.Races;
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Testing;
-using Vigil.Sim.Testing.Explain;
 
-namespace Vigil.Sim.Control.Search;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Runs a failing test again to learn whether its schedule matters, and which part of it.</summary>
 /// <param name="test">The test.</param>

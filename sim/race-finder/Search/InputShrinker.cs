@@ -1,7 +1,6 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Testing;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control.Search;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Shrinks the generated input of a failure, and finds a failing schedule for each simpler input.</summary>
 /// <param name="run">Runs the test under the current plan.</param>

@@ -1,6 +1,6 @@
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control.Search;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Mutates the preempted pairs of operations, and keeps each mutation that reaches a new outcome.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Control.Search;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Finds the declared operations that pass only because their results say nothing.</summary>
 internal sealed class OperationWarnings

@@ -1,6 +1,6 @@
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control.Search;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>A scenario with two concurrent calls, or a mutation of such a scenario.</summary>
 /// <param name="Input">The generated input of the check.</param>

@@ -1,9 +1,7 @@
 using System.Globalization;
-using Vigil.Sim.Control.Races;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control.Search;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Plans the executions that run every pair of declared operations with every single preemption.</summary>
 /// <remarks>

@@ -1,8 +1,6 @@
-using Vigil.Sim.Control.Races;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control.Search;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Chooses at random, but pauses threads rarely at a place that they pass often, and keeps them paused for long: a race

@@ -1,9 +1,6 @@
 using System.Runtime.Loader;
-using Vigil.Sim.Control.Reports;
-using Vigil.Sim.Control.Runners;
-using Vigil.Sim.Control.Workers;
 
-namespace Vigil.Sim.Control.Search;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Runs a test once on real threads and in real time, as its framework would.</summary>
 internal static class PlainRun

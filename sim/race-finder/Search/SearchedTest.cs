@@ -1,13 +1,8 @@
 using System.Runtime.Loader;
-using Vigil.Sim.Control.Instrumentation;
-using Vigil.Sim.Control.Races;
-using Vigil.Sim.Control.Reports;
-using Vigil.Sim.Control.Runners;
-using Vigil.Sim.Control.Workers;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Control.Search;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>The test of a request, and how to run one execution of it in the controlled framework.</summary>
 /// <param name="request">The request.</param>

@@ -1,7 +1,6 @@
-using Vigil.Sim.Control.Races;
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control.Search;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Repeats a generated scenario that suggests a data race, and preempts only at the two accesses.</summary>
 /// <remarks>

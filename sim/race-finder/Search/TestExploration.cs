@@ -1,15 +1,11 @@
 using System.Globalization;
 using System.Runtime.Loader;
-using Vigil.Sim.Control.Instrumentation;
-using Vigil.Sim.Control.Races;
-using Vigil.Sim.Control.Reports;
-using Vigil.Sim.Control.Runners;
-using Vigil.Sim.Control.Workers;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Control;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Control.Search;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Runs the executions of one search of a test, and sums them up for the caller.</summary>
 /// <param name="request">The request.</param>

@@ -1,11 +1,8 @@
 using System.Diagnostics;
-using Vigil.Sim.Control.Reports;
-using Vigil.Sim.Control.Workers;
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Testing;
-using Vigil.Sim.Testing.Hosting;
 
-namespace Vigil.Sim.Control.Search;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Replays a schedule of a test, and searches similar schedules if the schedule no longer fits.</summary>
 /// <param name="request">The request.</param>

@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
-using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control.Sockets;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Writes the segments of one TCP connection to the trace.</summary>
 /// <remarks>

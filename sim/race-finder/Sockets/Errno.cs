@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Control.Sockets;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>The results of the native functions of sockets, as .NET numbers them on every system.</summary>
 internal enum Errno

@@ -1,7 +1,6 @@
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control.Sockets;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>The keep-alive options of a socket. The defaults are those of Linux.</summary>
 /// <param name="IsOn">Whether probes are sent.</param>

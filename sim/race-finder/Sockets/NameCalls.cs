@@ -1,9 +1,9 @@
 using System.Net;
 using System.Runtime.InteropServices;
 using System.Text;
-using Vigil.Sim.Testing;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control.Sockets;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Answers the native calls by which .NET looks up hosts, with the names of simulated machines.</summary>
 internal sealed unsafe partial class NameCalls(ThreadScheduler scheduler, TcpNetwork network)
@@ -11,7 +11,7 @@ internal sealed unsafe partial class NameCalls(ThreadScheduler scheduler, TcpNet
     /// <summary>EAI_NONAME, as .NET numbers it.</summary>
     private const int NoSuchHost = 5;
 
-    /// <summary>Answers one of <see cref="Framework.HookedMethods.NameCalls"/>; null leaves it to the system.</summary>
+    /// <summary>Answers one of <see cref="HookedMethods.NameCalls"/>; null leaves it to the system.</summary>
     public int? Call(string name, nint a, nint b, nint c, nint d, nint e)
     {
         if (name == "GetHostEntryForName")

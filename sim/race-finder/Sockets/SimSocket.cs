@@ -1,7 +1,7 @@
 using System.Net;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control.Sockets;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>A fault of what a socket sends.</summary>
 /// <param name="First">The number of bytes that arrive at once.</param>

@@ -1,9 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
-using Vigil.Sim.Engine.Scheduling;
-using static Vigil.Sim.Control.Sockets.SocketInternals;
+using Vigil.Sim.Engine;
+using static Vigil.Sim.RaceFinder.SocketInternals;
 
-namespace Vigil.Sim.Control.Sockets;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Answers the native calls of .NET's sockets from a <see cref="TcpNetwork"/>. Everything above them, from
@@ -57,7 +57,7 @@ internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjecto
 
     /// <summary>Answers a call; null leaves it to the system.</summary>
     /// <param name="me">The thread that has the turn.</param>
-    /// <param name="name">One of <see cref="Framework.HookedMethods.SocketCalls"/>.</param>
+    /// <param name="name">One of <see cref="HookedMethods.SocketCalls"/>.</param>
     /// <param name="a">The first argument, which is the socket in most calls.</param>
     /// <param name="b">The second.</param>
     /// <param name="c">The third.</param>

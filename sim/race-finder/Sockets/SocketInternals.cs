@@ -4,7 +4,7 @@ using System.Net.Sockets;
 using System.Reflection;
 using System.Runtime.InteropServices;
 
-namespace Vigil.Sim.Control.Sockets;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Internals of .NET's sockets that have no public API, and the layout of their native arguments.</summary>
 internal static unsafe partial class SocketInternals

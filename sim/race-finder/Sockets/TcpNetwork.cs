@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
-using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control.Sockets;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>The addresses and TCP ports of one execution. They are not real: no other process can reach them.</summary>
 internal sealed class TcpNetwork

@@ -1,8 +1,8 @@
 using System.Globalization;
-using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Control.Sockets;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Chooses where the data of a send is split, so that the receiver gets it in two reads.</summary>
 /// <param name="world">The world of the execution.</param>

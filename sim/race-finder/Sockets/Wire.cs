@@ -1,6 +1,6 @@
-using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control.Sockets;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>One direction of a TCP connection between two machines: segments arrive in order, and later.</summary>
 /// <remarks>Divergence: acknowledgements and windows take no time, and pass a blocked link.</remarks>

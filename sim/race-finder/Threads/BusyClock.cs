@@ -1,6 +1,6 @@
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Advances virtual time while work is ready, because a busy loop may be waiting for a timer.</summary>
 /// <param name="scheduler">The scheduler of the execution.</param>

@@ -1,9 +1,8 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Random data for the code under test, and the random yield points at locks and fields.</summary>
 /// <param name="choices">Makes the choices.</param>

@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>The clocks of .NET in virtual time, as on the machine whose code reads them.</summary>
 /// <remarks>

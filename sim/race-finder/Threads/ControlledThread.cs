@@ -1,8 +1,6 @@
-using Vigil.Sim.Control.Races;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Testing.Hosting;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>A controlled thread: it runs only while it has the turn.</summary>
 internal sealed class ControlledThread(string name)

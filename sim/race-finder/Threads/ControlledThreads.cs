@@ -1,14 +1,9 @@
 using System.Reflection;
 using System.Runtime.ExceptionServices;
-using Vigil.Sim.Control.Machines;
-using Vigil.Sim.Control.Races;
-using Vigil.Sim.Control.Reports;
-using Vigil.Sim.Control.Runners;
-using Vigil.Sim.Control.Sockets;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Runs every execution of this process on threads that the scheduler controls. The process must run in the

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Keeps the threads of one execution on one CPU. It only affects speed, and only on Linux.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Thrown in threads that still wait when their execution is over, so that they end and run their cleanup code.

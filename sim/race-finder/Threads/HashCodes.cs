@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// The default hash codes of objects. .NET derives them from what the thread did before, and the order of hash tables

@@ -2,15 +2,9 @@ using System.Collections;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.InteropServices;
-using Vigil.Sim.Control.Instrumentation;
-using Vigil.Sim.Control.Machines;
-using Vigil.Sim.Control.Races;
-using Vigil.Sim.Control.Runners;
-using Vigil.Sim.Control.Sockets;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Framework;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Handles the calls that the controlled framework makes during one execution. Each kind of call has a class of its

@@ -1,7 +1,6 @@
-using Vigil.Sim.Control.Races;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Follows the steps of an execution, and does not influence it. Called by the thread that has the turn.

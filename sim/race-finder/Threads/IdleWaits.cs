@@ -1,6 +1,6 @@
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Lets a test wait until no other work can run, which tells a blocked call from a slow call.</summary>
 /// <remarks>Called only by the thread that has the turn. There is at most one wait at a time.</remarks>

@@ -1,7 +1,6 @@
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Testing.Hosting;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// The threads that wait until something is free, and the locks that uncontrolled threads hold for a moment.

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Waits for locks that are held, and for pulses. Entering a free lock does not call this class.</summary>
 internal sealed class Monitors(ThreadScheduler scheduler)

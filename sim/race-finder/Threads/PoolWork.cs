@@ -1,8 +1,7 @@
 using System.Runtime.CompilerServices;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Work that is queued to the thread pool. Each item runs as a step of the machine whose code queued it.

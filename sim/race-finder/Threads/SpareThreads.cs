@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Keeps one started thread in reserve that has not run anything yet. Each execution needs threads of its own, and

@@ -1,11 +1,8 @@
 using System.Data.Common;
 using System.Diagnostics;
-using Vigil.Sim.Control.Machines;
-using Vigil.Sim.Control.Races;
-using Vigil.Sim.Control.Reports;
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// The places at which a thread that could go on lets others run: locks, shared uses, and long loops.

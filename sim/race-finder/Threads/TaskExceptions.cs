@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Keeps the exceptions of tasks within their execution. .NET reports one that nobody has observed when it finalizes

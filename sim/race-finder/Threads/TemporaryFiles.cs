@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Gives the tests of this process a folder for temporary files, in which each execution begins alike.

@@ -1,7 +1,7 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Internals of .NET's threads and thread pool that have no public API.</summary>
 internal static class ThreadPoolInternals

@@ -1,12 +1,8 @@
 using System.Collections.Concurrent;
 using System.Runtime.ExceptionServices;
-using Vigil.Sim.Control.Instrumentation;
-using Vigil.Sim.Control.Machines;
-using Vigil.Sim.Control.Reports;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Runs one execution on threads: passes the turn from one thread to the next, as the scheduler chooses.

@@ -1,8 +1,7 @@
 using System.Runtime.CompilerServices;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Framework;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>The thread operations of the code under test: start, sleep, yield, join and interrupt.</summary>
 internal sealed class Threads(ThreadScheduler scheduler)

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>The permission of one thread to run. Only that thread waits for it. Thread-safe.</summary>
 /// <remarks>

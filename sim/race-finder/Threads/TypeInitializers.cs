@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// The class constructors that are running. The runtime blocks every other thread that needs such a class, and no

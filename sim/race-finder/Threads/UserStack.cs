@@ -1,10 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
-using Vigil.Sim.Control.Reports;
-using Vigil.Sim.Control.Runners;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Describes where a thread is in the user's code.</summary>
 internal static class UserStack

@@ -1,6 +1,6 @@
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>One wait of a thread. Whatever ends it first enables the thread's next step.</summary>
 /// <param name="controlled">The waiting thread.</param>

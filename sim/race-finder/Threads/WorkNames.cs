@@ -1,8 +1,8 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Names work items of the thread pool as their author would.</summary>
 /// <remarks>Keeps no references to types, so that assemblies loaded for a single execution can be unloaded.</remarks>

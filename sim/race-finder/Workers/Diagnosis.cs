@@ -1,4 +1,6 @@
-namespace Vigil.Sim.Control.Workers;
+using Vigil.Sim.Control;
+
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>The parts of the simulation that a single run leaves out.</summary>
 internal enum Omission

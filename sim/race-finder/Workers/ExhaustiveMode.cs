@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Control.Workers;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Which schedules of a test an exhaustive search runs.</summary>
 internal enum ExhaustiveMode

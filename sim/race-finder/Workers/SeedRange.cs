@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Control.Workers;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>The executions that bring a failure back: its own, after those that it depends on.</summary>
 /// <param name="First">The seed of the first.</param>

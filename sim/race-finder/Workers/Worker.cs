@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using System.Text.Json;
 using System.Threading.Channels;
-using Vigil.Sim.Control.Runners;
+using Vigil.Sim.Control;
 
-namespace Vigil.Sim.Control.Workers;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Runs requests in separate processes, in the controlled framework.</summary>
 /// <param name="host">The <c>dotnet</c> host of the framework.</param>

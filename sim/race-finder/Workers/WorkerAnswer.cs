@@ -1,6 +1,4 @@
-using Vigil.Sim.Control.Races;
-
-namespace Vigil.Sim.Control.Workers;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>The answer to a request.</summary>
 internal sealed record WorkerAnswer
@@ -47,10 +45,10 @@ internal sealed record WorkerAnswer
     /// <inheritdoc cref="Testing.SimulationResult.Incomplete"/>
     public string? FaultGap { get; init; }
 
-    /// <inheritdoc cref="Testing.FaultTally.Advice"/>
+    /// <inheritdoc cref="Engine.FaultTally.Advice"/>
     public IReadOnlyList<string> Advice { get; init; } = [];
 
-    /// <inheritdoc cref="Testing.SituationTally.Shortfall"/>
+    /// <inheritdoc cref="Engine.SituationTally.Shortfall"/>
     public string? Shortfall { get; init; }
 
     /// <summary>The places that threads shared only in the first execution, as the sites of their choices.</summary>

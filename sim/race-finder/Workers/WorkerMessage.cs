@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace Vigil.Sim.Control.Workers;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>A line from a process in the controlled framework. One of its parts is set.</summary>
 /// <param name="Progress">How far the request has come.</param>

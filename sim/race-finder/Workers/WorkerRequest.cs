@@ -1,6 +1,7 @@
+using Vigil.Sim.Control;
 using Vigil.Sim.Strategies;
 
-namespace Vigil.Sim.Control.Workers;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>A request to a process in the controlled framework.</summary>
 /// <param name="Assembly">The path of the test assembly.</param>

@@ -1,10 +1,9 @@
 using Grpc.Core;
 using Vigil.Api;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 using LongTimers = Vigil.Seams.LongTimers;
 
-namespace Vigil.Sim.Harness.Suites.Auth;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Makes calls to members on behalf of a user, with a token and a time limit.</summary>
 internal sealed class AuthCaller(string user, SimNetwork network, SimProcess process)

@@ -1,6 +1,6 @@
 using Vigil.Model;
 
-namespace Vigil.Sim.Harness.Suites.Auth;
+namespace Vigil.Sim.Suites;
 
 /// <summary>The permissions that a request needs by etcd's rules.</summary>
 /// <param name="Reads">The ranges that need read access.</param>

@@ -4,7 +4,7 @@ using Vigil.Api;
 using Vigil.Model;
 using PermissionType = Vigil.Api.Permission.Types.Type;
 
-namespace Vigil.Sim.Harness.Suites.Auth;
+namespace Vigil.Sim.Suites;
 
 /// <summary>The user root, which changes the permissions of the other users while they are working.</summary>
 /// <remarks>

@@ -2,7 +2,7 @@ using Grpc.Core;
 using Vigil.Api;
 using Call = System.Func<Grpc.Core.CallInvoker, Grpc.Core.CallOptions, System.Threading.Tasks.Task>;
 
-namespace Vigil.Sim.Harness.Suites.Auth;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Every call that requires an operator, with subjects that don't exist, so that it has no effect if it is permitted.

@@ -2,9 +2,9 @@ using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Model;
-using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Suites.Auth;
+namespace Vigil.Sim.Suites;
 
 /// <summary>A user's request and the permissions that it needs.</summary>
 /// <param name="Text">A description for reports.</param>

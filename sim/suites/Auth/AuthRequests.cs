@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using Vigil.Api;
 
-namespace Vigil.Sim.Harness.Suites.Auth;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Draws the requests of users over only a few keys, so that permissions often change in the middle of a range.

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Vigil.Model;
 
-namespace Vigil.Sim.Harness.Suites.Auth;
+namespace Vigil.Sim.Suites;
 
 /// <summary>The permissions of all users at one moment, as known to the operator. Immutable.</summary>
 internal sealed record AuthRights

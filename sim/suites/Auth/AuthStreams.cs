@@ -5,7 +5,7 @@ using Vigil.Api;
 using Vigil.Sim.Testing;
 using WatchRequest = Vigil.Api.WatchRequest;
 
-namespace Vigil.Sim.Harness.Suites.Auth;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Keeps a user's watch or election observer open while the operator changes permissions, and writes after each change.

@@ -1,12 +1,12 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 using WatchRequest = Vigil.Api.WatchRequest;
 
-namespace Vigil.Sim.Harness.Suites.Auth;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Tests authentication under load: users send requests while an operator changes their permissions and members fail.

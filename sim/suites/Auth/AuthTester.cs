@@ -1,9 +1,9 @@
 using Grpc.Core;
 using Vigil.Api;
-using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Auth;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// A user whose every response is compared with the permissions that may have applied at that moment.

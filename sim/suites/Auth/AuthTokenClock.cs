@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Suites.Auth;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Predicts when tokens expire. Each member measures the time since the token was last used on it.</summary>
 /// <param name="time">The virtual clock.</param>

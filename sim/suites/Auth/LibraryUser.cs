@@ -1,9 +1,9 @@
 using Grpc.Core;
 using Vigil.Client;
-using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Auth;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Root as a user of the client library, which finds the members and logs in by itself. Whatever happens to its tokens,

@@ -2,10 +2,10 @@ using System.Buffers.Text;
 using System.Text;
 using Google.Protobuf;
 using Vigil.Api;
-using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Harness;
 using PermissionType = Vigil.Api.Permission.Types.Type;
 
-namespace Vigil.Sim.Harness.Suites.Auth;
+namespace Vigil.Sim.Suites;
 
 /// <summary>The users and roles that a server should have, and its answers about them.</summary>
 /// <remarks>Source: etcd <c>server/auth/store.go</c>, including the order of the checks.</remarks>

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Suites.Auth;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Tracks which permissions may have applied at which time: each change takes effect at some moment between its

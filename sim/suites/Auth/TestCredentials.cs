@@ -9,7 +9,7 @@ using Org.BouncyCastle.Math;
 using Org.BouncyCastle.X509;
 using Vigil.Server.Auth.Jwt;
 
-namespace Vigil.Sim.Harness.Suites.Auth;
+namespace Vigil.Sim.Suites;
 
 /// <summary>The keys with which simulated members sign tokens, and the certificates of their users.</summary>
 internal static class TestCredentials

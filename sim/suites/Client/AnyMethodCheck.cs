@@ -5,12 +5,11 @@ using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Vigil.Api;
 using Vigil.Client;
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Suites.Client;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Calls any method of the client that sends one request, and loses each answer. The request must have the arguments,

@@ -4,11 +4,10 @@ using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Vigil.Api;
 using Vigil.Client;
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Scheduling;
 
-namespace Vigil.Sim.Harness.Suites.Client;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Calls any method of the client whose response is a stream that can't be resumed, and breaks the connection after any

@@ -2,11 +2,10 @@ using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Client;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Suites.Client;
+namespace Vigil.Sim.Suites;
 
 /// <summary>A user that makes read, write and lease renewal calls one at a time.</summary>
 internal sealed class CallUser(

@@ -1,8 +1,8 @@
 using Vigil.Client;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Suites.Client;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Checks that users leave no resources behind in the client or its servers after they are done.</summary>
 internal sealed class ClientLeakCheck(

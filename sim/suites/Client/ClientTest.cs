@@ -1,13 +1,10 @@
 using Vigil.Client;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Clients;
-using Vigil.Sim.Harness.Clusters.Invariants;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Client;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Tests the client library alone: the users of one client make calls, watch keys and keep leases alive while fake

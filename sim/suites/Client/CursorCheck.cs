@@ -1,6 +1,6 @@
 using Vigil.Model;
 
-namespace Vigil.Sim.Harness.Suites.Client;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Checks the position that a watch has saved when its user is interrupted.</summary>
 /// <param name="request">The watch's first request.</param>

@@ -1,8 +1,8 @@
 using Google.Protobuf;
 using Vigil.Model;
-using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Suites.Client;
+namespace Vigil.Sim.Suites;
 
 /// <summary>The data that all fake servers of an execution share: the model, with a few keys.</summary>
 internal sealed class FakeHistory

@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Vigil.Api;
 
-namespace Vigil.Sim.Harness.Suites.Client;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Serves reads and writes, and records which writes arrived.</summary>
 internal sealed class FakeKeys(FakeHistory history, ResponseFaults trouble) : KV.KVBase

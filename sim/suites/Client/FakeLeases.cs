@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Vigil.Api;
 
-namespace Vigil.Sim.Harness.Suites.Client;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Renews leases. The TTL grows by one second with each response, which makes them distinguishable.</summary>
 internal sealed class FakeLeases(ResponseFaults trouble) : Lease.LeaseBase

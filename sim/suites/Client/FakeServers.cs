@@ -1,8 +1,7 @@
 using Vigil.Api;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Suites.Client;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Fake servers with a common history that the client library can't distinguish from real ones. Their processes are

@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Vigil.Api;
 
-namespace Vigil.Sim.Harness.Suites.Client;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Serves watches from the history, with responses that are split, delayed, fragmented or missing.</summary>
 internal sealed class FakeWatches(

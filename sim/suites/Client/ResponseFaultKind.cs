@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Suites.Client;
+namespace Vigil.Sim.Suites;
 
 /// <summary>The kinds of faults in an execution. Some guarantees only hold while other things work.</summary>
 internal enum ResponseFaultKind

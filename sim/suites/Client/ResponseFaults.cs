@@ -1,7 +1,7 @@
 using Grpc.Core;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Suites.Client;
+namespace Vigil.Sim.Suites;
 
 /// <summary>The faults that a fake server injects into its responses: everything that a real server may do.</summary>
 internal sealed class ResponseFaults(SimProcess process, Func<string, int, int> below)

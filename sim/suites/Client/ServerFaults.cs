@@ -1,8 +1,7 @@
 using Vigil.Model;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Suites.Client;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Changes keys while clients are running, and injects faults of one kind.</summary>
 internal sealed class ServerFaults(

@@ -1,7 +1,7 @@
 using Grpc.Core;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Suites.Client;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Checks a client when the first of several servers stops responding and the others work. The silence may cost each

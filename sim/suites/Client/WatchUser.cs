@@ -1,11 +1,10 @@
 using Grpc.Core;
 using Vigil.Client;
 using Vigil.Model;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Suites.Client;
+namespace Vigil.Sim.Suites;
 
 /// <summary>A user of a watch that reads, pauses, requests progress and eventually cancels.</summary>
 internal sealed class WatchUser(
@@ -33,7 +32,7 @@ internal sealed class WatchUser(
 
     /// <summary>The number of callbacks still registered with its tokens, which outlive the watch.</summary>
     public int Registrations =>
-        Clusters.Clients.Registrations.CountOf(_given) + Clusters.Clients.Registrations.CountOf(_own);
+        Harness.Registrations.CountOf(_given) + Harness.Registrations.CountOf(_own);
 
     /// <summary>Watches until the user cancels.</summary>
     public async Task RunAsync()

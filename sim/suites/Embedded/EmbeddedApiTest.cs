@@ -1,12 +1,10 @@
 using System.Text;
 using Vigil.Core;
 using Vigil.Embedded;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Embedded;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Embedded;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Compares the convenience methods of an embedded store with a dictionary, and checks that leases and automatic

@@ -1,10 +1,7 @@
-using Vigil.Sim.Harness.Clusters;
-using Vigil.Sim.Harness.Clusters.Embedded;
-using Vigil.Sim.Harness.Workloads;
-using Vigil.Sim.Harness.Workloads.Faults;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Embedded;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Runs a workload of the server's generator on an embedded store, or another test of this folder.</summary>
 internal static class EmbeddedTest

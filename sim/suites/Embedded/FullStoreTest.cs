@@ -1,10 +1,9 @@
 using Vigil.Embedded;
-using Vigil.Sim.Engine.Disk;
-using Vigil.Sim.Harness.Clusters.Embedded;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Embedded;
+namespace Vigil.Sim.Suites;
 
 /// <summary>A store that fills its memory or its disk reopens, reads, deletes, compacts, and writes again.</summary>
 internal sealed class FullStoreTest

@@ -1,12 +1,10 @@
 using Vigil.Core;
 using Vigil.Embedded;
-using Vigil.Sim.Engine.Disk;
-using Vigil.Sim.Harness.Clusters.Clients;
-using Vigil.Sim.Harness.Clusters.Embedded;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Embedded;
+namespace Vigil.Sim.Suites;
 
 /// <summary>A store that many processes use in turn. Each process must find all acknowledged writes.</summary>
 internal sealed class LongLivedStore(

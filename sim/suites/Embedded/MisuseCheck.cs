@@ -1,13 +1,12 @@
 using Vigil.Core;
 using Vigil.Embedded;
-using Vigil.Server.Node.Members;
-using Vigil.Sim.Engine.Disk;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Embedded;
+using Vigil.Replica;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 using Vigil.Storage;
 
-namespace Vigil.Sim.Harness.Suites.Embedded;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Checks that mistakes of application code are rejected at once, and change nothing.</summary>
 /// <param name="world">Receives the violations.</param>

@@ -1,10 +1,9 @@
 using Vigil.Core;
 using Vigil.Embedded;
-using Vigil.Sim.Harness.Clusters.Embedded;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Embedded;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Retention waits for scans and histories that are in progress, but not for abandoned ones.</summary>
 internal sealed class ReaderTest

@@ -2,15 +2,12 @@ using System.Text.Json;
 using Vigil.Client;
 using Vigil.Core;
 using Vigil.Embedded;
+using Vigil.Replica;
 using Vigil.Server.Mapping;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Servers;
-using Vigil.Sim.Harness.Suites.Requests;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Embedded;
+namespace Vigil.Sim.Suites;
 
 /// <summary>A generated program has the same results and exceptions on an embedded store and on a server.</summary>
 internal sealed class RemoteStoreTest

@@ -1,9 +1,8 @@
 using Vigil.Embedded;
-using Vigil.Sim.Harness.Clusters.Embedded;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Embedded;
+namespace Vigil.Sim.Suites;
 
 /// <summary>With retention, history and disk use stay bounded, however short the runs of the program are.</summary>
 /// <remarks>A wall clock that is behind may lengthen the history, but must never shorten it.</remarks>

@@ -1,14 +1,9 @@
 using Vigil.Api;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Faults;
-using Vigil.Sim.Harness.Clusters.Invariants;
-using Vigil.Sim.Harness.Clusters.Servers;
-using Vigil.Sim.Harness.Suites.Procedures;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 using Vigil.Storage;
 
-namespace Vigil.Sim.Harness.Suites.LastingFaults;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// One of three members has a changed value with a valid checksum. It meets a healthy member and a lagging member, in

@@ -3,14 +3,11 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Client;
 using Vigil.Client.Concurrency;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Probes;
-using Vigil.Sim.Harness.Suites.Procedures;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.LastingFaults;
+namespace Vigil.Sim.Suites;
 
 /// <summary>The members are far apart, and then the leader fails permanently while calls are in progress.</summary>
 internal sealed class FailoverScenario(ModeledCluster cluster)

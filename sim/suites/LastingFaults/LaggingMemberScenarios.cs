@@ -1,13 +1,11 @@
 using Google.Protobuf;
 using Vigil.Api;
+using Vigil.Replica;
 using Vigil.Server.Hosting;
-using Vigil.Server.Starting;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Suites.Procedures;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.LastingFaults;
+namespace Vigil.Sim.Suites;
 
 /// <summary>One member receives no entries. What it doesn't know must not mislead itself or other members.</summary>
 internal static class LaggingMemberScenarios

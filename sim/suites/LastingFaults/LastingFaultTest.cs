@@ -1,6 +1,6 @@
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.LastingFaults;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Checks what a cluster must do while one fault persists. The fault is never healed.</summary>
 internal static class LastingFaultTest

@@ -1,12 +1,9 @@
 using Vigil.Api;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Servers;
-using Vigil.Sim.Harness.Suites.Procedures;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 using Vigil.Storage;
 
-namespace Vigil.Sim.Harness.Suites.LastingFaults;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Two of three members acknowledge writes. One of the two is rolled back, and continues with the third member. The

@@ -1,12 +1,10 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Suites.Procedures;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.LastingFaults;
+namespace Vigil.Sim.Suites;
 
 /// <summary>A member that can't reach a majority gets calls that depend on the majority.</summary>
 internal static class MinorityScenarios

@@ -1,10 +1,7 @@
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Invariants;
-using Vigil.Sim.Harness.Suites.Procedures;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.LastingFaults;
+namespace Vigil.Sim.Suites;
 
 /// <summary>A follower returns with an earlier copy of its directory, and so with less than it acknowledged.</summary>
 internal static class RollbackScenario

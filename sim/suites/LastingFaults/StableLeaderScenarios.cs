@@ -1,10 +1,8 @@
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Suites.Procedures;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.LastingFaults;
+namespace Vigil.Sim.Suites;
 
 /// <summary>No member may give up a leader that runs and is reachable, however slow the replication is.</summary>
 internal static class StableLeaderScenarios

@@ -2,13 +2,12 @@ using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using Grpc.Core;
 using Vigil.Api;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Suites.Procedures;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
-using static Vigil.Sim.Harness.Suites.Overload.SmallCluster;
+using static Vigil.Sim.Suites.SmallCluster;
 
-namespace Vigil.Sim.Harness.Suites.Overload;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Cancels one kind of call after each number of its member's steps, and checks for leaks.</summary>
 internal static class CancellationScenario

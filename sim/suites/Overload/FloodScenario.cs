@@ -1,13 +1,11 @@
 using Grpc.Core;
 using Vigil.Api;
-using Vigil.Server.Memory;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Suites.Procedures;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Replica;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
-using static Vigil.Sim.Harness.Suites.Overload.SmallCluster;
+using static Vigil.Sim.Suites.SmallCluster;
 
-namespace Vigil.Sim.Harness.Suites.Overload;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Members with little memory face floods of writes and clients that stop reading. A client that reads must be served,

@@ -1,9 +1,8 @@
 using Grpc.Core;
 using Vigil.Api;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Suites.Procedures;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Suites.Overload;
+namespace Vigil.Sim.Suites;
 
 /// <summary>A client that reads its watch stream at once. The server must never end that stream.</summary>
 internal sealed class HealthyWatcher : IDisposable

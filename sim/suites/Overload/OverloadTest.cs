@@ -1,6 +1,6 @@
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Overload;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Checks that members with little memory serve healthy clients, whatever other clients do.</summary>
 internal static class OverloadTest

@@ -1,10 +1,9 @@
 using Vigil.Api;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Suites.Procedures;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
-using static Vigil.Sim.Harness.Suites.Overload.SmallCluster;
+using static Vigil.Sim.Suites.SmallCluster;
 
-namespace Vigil.Sim.Harness.Suites.Overload;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Checks the documented time limits while clients hold memory or files that others need.</summary>
 internal static class ShortageScenarios

@@ -1,11 +1,10 @@
 using Grpc.Core;
 using Vigil.Api;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Suites.Procedures;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
-using static Vigil.Sim.Harness.Suites.Overload.SmallCluster;
+using static Vigil.Sim.Suites.SmallCluster;
 
-namespace Vigil.Sim.Harness.Suites.Overload;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Slow clients that never pause must all be served, and must not delay a fast client.</summary>
 internal static class SlowClientScenarios

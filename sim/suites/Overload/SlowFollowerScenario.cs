@@ -1,10 +1,9 @@
 using Vigil.Api;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Suites.Procedures;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
-using static Vigil.Sim.Harness.Suites.Overload.SmallCluster;
+using static Vigil.Sim.Suites.SmallCluster;
 
-namespace Vigil.Sim.Harness.Suites.Overload;
+namespace Vigil.Sim.Suites;
 
 /// <summary>A follower behind a slow link never delays the majority, and its clients get a definite result.</summary>
 internal static class SlowFollowerScenario

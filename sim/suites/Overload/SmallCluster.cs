@@ -1,18 +1,13 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
+using Vigil.Replica;
 using Vigil.Seams;
-using Vigil.Server.Memory;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Network.Flow;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Servers;
-using Vigil.Sim.Harness.Suites.Procedures;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Overload;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Members with the smallest heap. All sizes and rates are scaled down, and all times are real.</summary>
 internal sealed class SmallCluster

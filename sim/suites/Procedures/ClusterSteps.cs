@@ -2,12 +2,10 @@ using Google.Protobuf;
 using Vigil.Api;
 using Vigil.Seams;
 using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Servers;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Procedures;
+namespace Vigil.Sim.Suites;
 
 /// <summary>The steps from which scenarios on a <see cref="ModeledCluster"/> are composed.</summary>
 internal static class ClusterSteps

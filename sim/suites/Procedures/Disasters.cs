@@ -1,16 +1,13 @@
 using Google.Protobuf;
 using Vigil.Api;
+using Vigil.Replica;
 using Vigil.Seams;
 using Vigil.Server.Hosting;
-using Vigil.Server.Node.Machine;
-using Vigil.Server.Starting;
-using Vigil.Sim.Engine.Disk;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Faults;
-using Vigil.Sim.Harness.Clusters.Servers;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Storage;
 
-namespace Vigil.Sim.Harness.Suites.Procedures;
+namespace Vigil.Sim.Suites;
 
 /// <summary>What ends a cluster as it was: the loss of its majority, and data that differ between members.</summary>
 /// <remarks>Source: docs/server/recovering.md.</remarks>

@@ -1,12 +1,11 @@
 using Grpc.Core;
 using Vigil.Api;
+using Vigil.Replica;
 using Vigil.Server.Hosting;
-using Vigil.Server.Starting;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Servers;
+using Vigil.Sim.Harness;
 using Vigil.Storage;
 
-namespace Vigil.Sim.Harness.Suites.Procedures;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Adds, starts, changes and removes members, also where that must be refused.</summary>
 /// <remarks>
@@ -20,7 +19,7 @@ internal sealed class MemberProcedures(ModeledCluster cluster)
     private static readonly ModeledMember Unknown = new(0xBAD, "nobody", []);
 
     /// <summary>The version of the log that all members have supported at some time.</summary>
-    private int _version = Server.Versions.Known;
+    private int _version = Versions.Known;
 
     /// <summary>Adds a learner or a voter, and mostly starts it.</summary>
     public async Task AddAsync()

@@ -1,7 +1,7 @@
 using Vigil.Api;
-using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Suites.Procedures;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// The free space of the members' disks, and the NOSPACE alarms that docs/server/recovering.md promises.

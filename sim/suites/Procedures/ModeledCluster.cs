@@ -2,15 +2,12 @@ using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Raft;
-using Vigil.Server.Node;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Probes;
-using Vigil.Sim.Harness.Clusters.Servers;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Replica;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Procedures;
+namespace Vigil.Sim.Suites;
 
 /// <summary>A cluster beside the members that it should have. A majority of its voters is always present.</summary>
 internal sealed class ModeledCluster

@@ -2,10 +2,9 @@ using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Client;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Suites.Procedures;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Keys and roles. Whatever one member has confirmed, every other one must show at once.</summary>
 internal sealed class ModeledContent(ModeledCluster cluster)

@@ -1,9 +1,8 @@
 using Google.Protobuf;
 using Vigil.Api;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Suites.Procedures;
+namespace Vigil.Sim.Suites;
 
 /// <summary>The earliest and the latest end of each lease, by the table in docs/server/operations.md.</summary>
 internal sealed class ModeledLeases(ModeledCluster cluster)

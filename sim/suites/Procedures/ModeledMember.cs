@@ -1,6 +1,6 @@
-using Vigil.Sim.Harness.Clusters.Servers;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Suites.Procedures;
+namespace Vigil.Sim.Suites;
 
 /// <summary>What an operator knows about a member.</summary>
 internal sealed class ModeledMember(ulong id, string name, IReadOnlyList<string> peerUrls)
@@ -29,7 +29,7 @@ internal sealed class ModeledMember(ulong id, string name, IReadOnlyList<string>
     public long LedTerm { get; set; }
 
     /// <summary>The newest version of the log that its build supports.</summary>
-    public int Version { get; set; } = Server.Versions.Known;
+    public int Version { get; set; } = Replica.Versions.Known;
 
     /// <inheritdoc/>
     public override string ToString() =>

@@ -1,9 +1,8 @@
 using Grpc.Core;
-using Vigil.Server.Node;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Workloads.Faults;
+using Vigil.Replica;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Suites.Procedures;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Takes members away and brings them back, such that a majority of the voters is left.</summary>
 internal sealed class Outages(ModeledCluster cluster, ModeledLeases leases)
@@ -127,7 +126,7 @@ internal sealed class Outages(ModeledCluster cluster, ModeledLeases leases)
     {
         if (member.Host is { IsRunning: false } && cluster.Draw.Chance("upgrades", 50))
         {
-            member.Version = Server.Versions.Known + 1;
+            member.Version = Versions.Known + 1;
         }
 
         if (member.Host is { IsRunning: false } host && cluster.Draw.Chance("other client URL", 20))

@@ -1,13 +1,10 @@
 using Google.Protobuf;
 using Vigil.Api;
 using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Invariants;
-using Vigil.Sim.Harness.Workloads;
-using Vigil.Sim.Harness.Workloads.Faults;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Procedures;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Carries out the procedures of the guides for operators on a cluster, one at a time. Nothing else goes wrong, so the
@@ -53,7 +50,7 @@ internal sealed class ProcedureTest
                 LearnersMax = 1 + _draw.Below("learners", 2),
             },
             Limits = plan.Limits with { MemoryBudgetBytes = _draw.Below("memory budget", 2) * (1L << 30) },
-            VersionOf = name => _cluster?.Members.Find(one => one.Name == name)?.Version ?? Server.Versions.Known,
+            VersionOf = name => _cluster?.Members.Find(one => one.Name == name)?.Version ?? Replica.Versions.Known,
             ReadDisk = hasAlarms ? name => _alarms?.ReadDisk(name) ?? default : null,
             Rot = (name, log) => _disasters?.Read(name, log) ?? log,
             OnFailure = Threw,

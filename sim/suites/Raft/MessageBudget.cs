@@ -1,6 +1,6 @@
 using Vigil.Raft;
 
-namespace Vigil.Sim.Harness.Suites.Raft;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Limits the number of messages once all faults are healed. A leader that repeats itself would reach the same state,

@@ -1,6 +1,6 @@
 using Vigil.Raft;
 
-namespace Vigil.Sim.Harness.Suites.Raft;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Checks <see cref="RaftLaw.Validity"/>: compares the applied entries with what callers proposed.</summary>
 /// <param name="fail">Called for each violation.</param>

@@ -1,9 +1,9 @@
 using System.Buffers.Binary;
 using Vigil.Raft;
 using Vigil.Seams;
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Suites.Raft;
+namespace Vigil.Sim.Suites;
 
 /// <summary>What clients and operators request of a cluster.</summary>
 internal sealed class RaftClients(RaftCluster cluster)

@@ -1,11 +1,10 @@
 using System.Runtime.CompilerServices;
 using Vigil.Raft;
 using Vigil.Seams;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Suites.Raft;
+namespace Vigil.Sim.Suites;
 
 /// <summary>The state that the parts of a <see cref="RaftWorld"/> share, and the source of their choices.</summary>
 internal sealed class RaftCluster : IEntropy

@@ -1,7 +1,7 @@
 using Vigil.Raft;
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Suites.Raft;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Heals all faults, and checks that the cluster converges, is quiet when idle, and survives the loss of a voter.

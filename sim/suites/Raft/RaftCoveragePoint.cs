@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Suites.Raft;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// A situation that a sweep of Raft must have reached at least once; otherwise it did not test what it claims to

@@ -1,7 +1,7 @@
 using Vigil.Raft;
 using Vigil.Seams;
 
-namespace Vigil.Sim.Harness.Suites.Raft;
+namespace Vigil.Sim.Suites;
 
 /// <summary>The disk of a node, distinguishing synced from unsynced writes.</summary>
 /// <remarks>Writes become durable in order: a crash keeps some prefix of the unsynced ones.</remarks>

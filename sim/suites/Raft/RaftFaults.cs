@@ -1,7 +1,7 @@
 using Vigil.Seams;
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Suites.Raft;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Injects the faults of machines and of the network into a cluster.</summary>
 internal sealed class RaftFaults(RaftCluster cluster, RaftMachines machines)

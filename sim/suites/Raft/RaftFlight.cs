@@ -1,7 +1,7 @@
 using Vigil.Raft;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Suites.Raft;
+namespace Vigil.Sim.Suites;
 
 /// <summary>A message in flight.</summary>
 /// <param name="Message">The message.</param>

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Suites.Raft;
+namespace Vigil.Sim.Suites;
 
 /// <summary>A guarantee of Raft, identified by name. There is one instance per law; compare by reference.</summary>
 internal sealed class RaftLaw

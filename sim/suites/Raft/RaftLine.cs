@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Vigil.Sim.Harness.Suites.Raft;
+namespace Vigil.Sim.Suites;
 
 /// <summary>A line of a trace that is only formatted if the trace is recorded.</summary>
 [InterpolatedStringHandler]

@@ -1,9 +1,9 @@
 using System.Buffers.Binary;
 using Vigil.Raft;
-using Vigil.Server.Node.Waiting;
-using Vigil.Sim.Engine.Choices;
+using Vigil.Replica;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Suites.Raft;
+namespace Vigil.Sim.Suites;
 
 /// <summary>What the machines of a cluster do: ticks, messages, crashes, and the work that nodes hand out.</summary>
 /// <remarks>

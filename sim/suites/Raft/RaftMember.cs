@@ -1,8 +1,8 @@
 using Vigil.Raft;
+using Vigil.Replica;
 using Vigil.Seams;
-using Vigil.Server.Node.Waiting;
 
-namespace Vigil.Sim.Harness.Suites.Raft;
+namespace Vigil.Sim.Suites;
 
 /// <summary>The point at which a node crashes while it processes a <see cref="Ready"/>.</summary>
 internal enum RaftCrash

@@ -1,7 +1,7 @@
 using Vigil.Raft;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Suites.Raft;
+namespace Vigil.Sim.Suites;
 
 /// <summary>The messages in flight, the blocked links and the delayed messages.</summary>
 /// <remarks>Messages are unordered, even on the same link.</remarks>

@@ -1,6 +1,6 @@
 using Vigil.Raft;
 
-namespace Vigil.Sim.Harness.Suites.Raft;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Observes the actions of every node and immediately reports violated laws.</summary>
 /// <remarks>

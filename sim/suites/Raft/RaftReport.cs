@@ -1,7 +1,6 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Schedules;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Suites.Raft;
+namespace Vigil.Sim.Suites;
 
 /// <summary>The result of one execution of Raft.</summary>
 /// <param name="Choices">The choices, in order.</param>

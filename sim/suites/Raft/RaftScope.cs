@@ -1,8 +1,8 @@
 using Vigil.Raft;
 using Vigil.Seams;
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Suites.Raft;
+namespace Vigil.Sim.Suites;
 
 /// <summary>The scope of a search: the size of the cluster and its deliberate faults.</summary>
 internal sealed record RaftScope

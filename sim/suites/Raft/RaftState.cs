@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
 using Vigil.Raft;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Suites.Raft;
+namespace Vigil.Sim.Suites;
 
 /// <summary>The application of a node: a list of entries, represented by its length and hash.</summary>
 /// <param name="Index">The index of the last applied entry.</param>

@@ -1,7 +1,7 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Instrumentation;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Suites.Raft;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Raft nodes alone, without the store and the server.</summary>
 internal sealed record RaftSuite() : Suite("Raft")

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Suites.Raft;
+namespace Vigil.Sim.Suites;
 
 /// <summary>The totals of a search of Raft alone.</summary>
 internal sealed class RaftTotals

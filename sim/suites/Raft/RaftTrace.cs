@@ -1,8 +1,7 @@
 using System.Text.RegularExpressions;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Testing;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Suites.Raft;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Condenses the events of a Raft execution, and assigns each event to its node.</summary>
 internal static partial class RaftTrace

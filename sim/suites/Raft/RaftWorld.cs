@@ -1,10 +1,9 @@
 using System.Runtime.InteropServices;
 using Vigil.Raft;
 using Vigil.Seams;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Suites.Raft;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Simulates a cluster of Raft nodes with their disks, messages, clients and faults, one step at a time.

@@ -1,8 +1,8 @@
 using Vigil.Client.Concurrency;
-using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Recipes;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Tests the barrier: a closed one lets no worker pass, and an opened one lets all pass.</summary>
 internal sealed class BarrierScenario(SimWorld world, VigilCluster cluster) : IRecipeScenario

@@ -1,10 +1,9 @@
 using Vigil.Client;
 using Vigil.Client.Caching;
 using Vigil.Sim.Etcd;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Suites.Recipes;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Tests the cache: its contents match the store at its revision, and it reaches every revision even if history is

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Suites.Recipes;
+namespace Vigil.Sim.Suites;
 
 /// <summary>The part of the client library that a <see cref="FreshnessConsumer"/> uses.</summary>
 internal enum ConsumerKind

@@ -6,7 +6,7 @@ using Vigil.Client.Concurrency;
 using Vigil.Seams;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Recipes;
+namespace Vigil.Sim.Suites;
 
 /// <summary>A user of the client library that depends on one key, which another client changes after a fault.</summary>
 /// <param name="world">The world of the execution.</param>

@@ -2,11 +2,10 @@ using Vigil.Client;
 using Vigil.Client.Concurrency;
 using Vigil.Core;
 using Vigil.Seams;
-using Vigil.Sim.Harness.Clusters.Servers;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Recipes;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Tests that caches, recipes and watches never stay stale in silence: within a time limit, each receives a change or

@@ -1,8 +1,8 @@
 using Vigil.Client.Concurrency;
-using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Recipes;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Tracks which workers believe that they hold something, and which wait for it.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Suites.Recipes;
+namespace Vigil.Sim.Suites;
 
 /// <summary>A test of one recipe: what its workers do, and what must hold.</summary>
 internal interface IRecipeScenario

@@ -2,10 +2,10 @@ using System.Globalization;
 using Google.Protobuf;
 using Vigil.Api;
 using Vigil.Client.Concurrency;
-using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Recipes;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Tests recipes with exclusive or shared ownership. Workers with exclusive ownership write protected keys, and

@@ -1,9 +1,9 @@
 using System.Text;
 using Vigil.Client.Concurrency;
-using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Recipes;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Tests the queue: each item is processed or is still there, whatever happens to its consumers. An item has one

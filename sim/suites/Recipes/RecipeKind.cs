@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Suites.Recipes;
+namespace Vigil.Sim.Suites;
 
 /// <summary>The recipe that the workers use in an execution.</summary>
 internal enum RecipeKind

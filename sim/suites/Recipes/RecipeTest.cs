@@ -1,7 +1,7 @@
 using Vigil.Sim.Etcd;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Recipes;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Tests the client library's recipes: several workers use one recipe together while machines, disks, clocks and the

@@ -2,12 +2,10 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Client;
 using Vigil.Client.Concurrency;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Clusters;
-using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Recipes;
+namespace Vigil.Sim.Suites;
 
 /// <summary>A process that uses the client library and opens a new session whenever it loses one.</summary>
 /// <remarks>

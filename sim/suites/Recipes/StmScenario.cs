@@ -2,10 +2,10 @@ using System.Globalization;
 using Google.Protobuf;
 using Vigil.Client;
 using Vigil.Client.Concurrency;
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Recipes;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Tests software transactional memory: transactions move an amount between two keys and increment a counter. Each

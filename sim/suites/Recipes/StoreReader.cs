@@ -1,6 +1,6 @@
 using Vigil.Sim.Etcd;
 
-namespace Vigil.Sim.Harness.Suites.Recipes;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Reads the keys in the workers' namespace.</summary>
 internal sealed class StoreReader(SimEtcd etcd)

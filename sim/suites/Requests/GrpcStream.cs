@@ -1,10 +1,9 @@
 using Grpc.Core;
 using Vigil.Model;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Requests;
+namespace Vigil.Sim.Suites;
 
 /// <summary>A watch stream without the client library. Nothing else happens until it has sent what it owes.</summary>
 internal sealed class GrpcStream : IDisposable

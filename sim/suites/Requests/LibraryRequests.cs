@@ -2,12 +2,10 @@ using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Client;
 using Vigil.Model;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Clients;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Requests;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Uses what the client library adds to etcd's API, with odd values, and compares it with the model.</summary>
 internal sealed class LibraryRequests(

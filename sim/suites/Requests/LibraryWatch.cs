@@ -1,9 +1,9 @@
 using Vigil.Client;
 using Vigil.Model;
-using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Requests;
+namespace Vigil.Sim.Suites;
 
 /// <summary>A watch of the client library. Nothing else happens until it has delivered what it owes.</summary>
 internal sealed class LibraryWatch : IDisposable

@@ -4,12 +4,10 @@ using Vigil.Api.Peers;
 using Vigil.Core;
 using Vigil.Server;
 using Vigil.Server.Hosting.Migration;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Suites.Targets;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Requests;
+namespace Vigil.Sim.Suites;
 
 /// <summary>A backup that is read while the server goes on. Restored, it must be the model of its beginning.</summary>
 internal sealed class ModeledBackup(SimWorld world, CallInvoker server, ModeledStore store) : IDisposable

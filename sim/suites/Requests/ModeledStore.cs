@@ -1,12 +1,9 @@
 using Grpc.Core;
 using Vigil.Model;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Clients;
-using Vigil.Sim.Harness.Suites.Targets;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Requests;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Sends messages of etcd's API as they are, and checks what the model doesn't know about leases.</summary>
 internal sealed class ModeledStore(SimWorld world, CallInvoker server, ModelStore model, StoreRunner runner)

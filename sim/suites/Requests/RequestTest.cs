@@ -4,17 +4,12 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Client.Namespaces;
 using Vigil.Core;
-using Vigil.Sim.Engine.Disk;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Invariants;
-using Vigil.Sim.Harness.Clusters.Servers;
-using Vigil.Sim.Harness.Suites.Targets;
-using Vigil.Sim.Harness.Workloads;
-using Vigil.Sim.Harness.Workloads.Faults;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Requests;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Sends a server requests that are drawn from the schema of etcd's API, one at a time, and restarts it between them.

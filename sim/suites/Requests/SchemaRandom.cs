@@ -1,10 +1,9 @@
 using System.Collections;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
-using Vigil.Sim.Harness.Clusters.Clients;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Suites.Requests;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Draws messages from their schema: every field, with the usual and the odd values of its type.</summary>
 /// <param name="draw">Makes the choices.</param>

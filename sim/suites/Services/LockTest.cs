@@ -2,11 +2,10 @@ using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Sim.Etcd;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Services;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Tests etcd's <c>Lock</c> and <c>Election</c> services, which share one queue: workers compete for one name while

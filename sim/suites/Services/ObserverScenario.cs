@@ -3,7 +3,7 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Services;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Leaders proclaim values and succeed each other while history is compacted. An observer that reads slowly must

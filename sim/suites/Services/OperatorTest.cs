@@ -1,12 +1,10 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Services;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Tests what members replicate besides keys. Operators add, change and remove members, alarms, leases, users and roles

@@ -1,7 +1,7 @@
-using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Services;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Tracks which worker may consider a lock its own, and until when, to check mutual exclusion.</summary>
 /// <remarks>

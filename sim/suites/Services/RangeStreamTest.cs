@@ -1,11 +1,10 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Services;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Tests <c>RangeStream</c> while others write: its parts together are the answer of <c>Range</c> at one revision.

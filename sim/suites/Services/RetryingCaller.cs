@@ -1,9 +1,9 @@
 using Grpc.Core;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Services;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Calls one member after another until one answers, as a client without Vigil's library does.</summary>
 internal sealed class RetryingCaller(SimWorld world, VigilCluster cluster, MachineProcess process)

@@ -1,9 +1,9 @@
 using Vigil.Raft;
 using Vigil.Seams;
-using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Harness;
 using Vigil.Storage;
 
-namespace Vigil.Sim.Harness.Suites.Storage;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Other processes that try to open a store that is open, or to replace one, which must fail.</summary>
 internal static class ConcurrentOpens

@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
-using Vigil.Sim.Engine.Disk;
+using Vigil.Sim.Engine;
 using Vigil.Storage;
 
-namespace Vigil.Sim.Harness.Suites.Storage;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Damages a disk while no process is running, in ways that the store must detect: a bit is flipped, a file is

@@ -1,7 +1,7 @@
-using Vigil.Sim.Engine.Disk;
-using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Suites.Storage;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Files that do not belong to the store, such as an operator's copies. The store must ignore and preserve them.

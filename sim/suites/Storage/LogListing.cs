@@ -1,9 +1,9 @@
 using Vigil.Raft;
 using Vigil.Seams;
-using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Harness;
 using Vigil.Storage;
 
-namespace Vigil.Sim.Harness.Suites.Storage;
+namespace Vigil.Sim.Suites;
 
 /// <summary>What <see cref="LogDump"/> lists for a directory, which must match what a start would recover.</summary>
 internal sealed class LogListing

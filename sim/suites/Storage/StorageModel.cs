@@ -1,8 +1,8 @@
 using Vigil.Raft;
-using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Harness;
 using Vigil.Storage;
 
-namespace Vigil.Sim.Harness.Suites.Storage;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// The states that may be found on a disk: the last acknowledged one, and those with operations started since.

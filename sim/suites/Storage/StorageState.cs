@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Vigil.Raft;
 using Vigil.Storage;
 
-namespace Vigil.Sim.Harness.Suites.Storage;
+namespace Vigil.Sim.Suites;
 
 /// <summary>The contents of a store from its user's view: the reference that recoveries are compared with.</summary>
 /// <param name="HardState">Raft's hard state.</param>

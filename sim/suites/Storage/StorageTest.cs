@@ -1,12 +1,10 @@
 using Vigil.Raft;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Disk;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 using Vigil.Storage;
 
-namespace Vigil.Sim.Harness.Suites.Storage;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// One random history of a store. It is opened repeatedly to append, replace, save, install and compact; the process

@@ -1,10 +1,9 @@
 using Vigil.Raft;
-using Vigil.Sim.Engine.Disk;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Storage;
 
-namespace Vigil.Sim.Harness.Suites.Storage;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Performs random operations on a store, as a member would, and records them in the reference state.

@@ -1,16 +1,11 @@
 using Vigil.Core;
 using Vigil.Model;
+using Vigil.Replica;
 using Vigil.Server.Mapping;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Clients;
-using Vigil.Sim.Harness.Clusters.Invariants;
-using Vigil.Sim.Harness.Suites.Requests;
-using Vigil.Sim.Harness.Suites.Targets;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Store;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// Calls the store as a library, with requests from the schema and watches that are read at any time. Wherever a call

@@ -1,10 +1,9 @@
 using Vigil.Core;
 using Vigil.Model;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Suites.Store;
+namespace Vigil.Sim.Suites;
 
 /// <summary>
 /// The timers of a program that embeds the store: leases expire, and history is compacted by a policy. The model

@@ -2,10 +2,9 @@ using Vigil.Core;
 using Vigil.Model;
 using Vigil.Seams;
 using Vigil.Server.Mapping;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Suites.Targets;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Calls a <see cref="WatchableStore"/> with the types of the model.</summary>
 internal static class CoreCalls

@@ -1,9 +1,8 @@
 using Vigil.Core;
 using Vigil.Model;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Suites.Targets;
+namespace Vigil.Sim.Suites;
 
 /// <summary>A <see cref="WatchStream"/> whose reader may lag by any amount. The model checks each response.</summary>
 /// <param name="store">The store.</param>

@@ -1,6 +1,6 @@
 using Vigil.Model;
 
-namespace Vigil.Sim.Harness.Suites.Targets;
+namespace Vigil.Sim.Suites;
 
 /// <summary>An API of the store, in the types of the model. <see cref="StoreRunner"/> compares the two.</summary>
 internal interface IStoreTarget

@@ -1,9 +1,9 @@
 using Grpc.Core;
 using Vigil.Client;
 using Vigil.Model;
-using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Suites.Targets;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Calls a <see cref="VigilClient"/> with the types of the model.</summary>
 internal sealed class LibraryTarget(VigilClient client) : IStoreTarget

@@ -1,8 +1,8 @@
 using Vigil.Core;
 using Vigil.Model;
-using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Suites.Targets;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Sends one request at a time to a target and to the model, and compares their responses.</summary>
 /// <param name="target">The API.</param>

@@ -1,9 +1,8 @@
 using System.Globalization;
-using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.Mutation.Etcd;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Suites;
 
-namespace Vigil.Sim.Harness.Mutation;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>The description of a deliberate bug: the text above its patch. CONTRIBUTING.md has the format.</summary>
 /// <param name="Name">The name of its file, without the extension.</param>

@@ -1,8 +1,7 @@
-using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Suites;
 
-namespace Vigil.Sim.Harness.Mutation;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>The deliberate bugs, as the headers in <c>sim/mutants/patches</c> describe them.</summary>
 /// <remarks>Every member throws a <see cref="FormatException"/> if a header is invalid.</remarks>

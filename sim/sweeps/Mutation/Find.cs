@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Mutation;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>The result of one search.</summary>
 /// <param name="Key">The name of the mutant, or the key of its bug of etcd.</param>

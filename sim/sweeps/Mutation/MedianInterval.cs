@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Mutation;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>A median with its 95 % confidence interval over all possible seeds.</summary>
 /// <param name="Median">The middle value; for an even number of values, the upper one.</param>

@@ -1,8 +1,7 @@
-using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Suites;
 
-namespace Vigil.Sim.Harness.Mutation;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>A seeded bug, and a suite that must find it.</summary>
 /// <param name="Name">The name of its file in <c>sim/mutants/patches</c>.</param>

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Mutation;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>The results of all searches for one bug with one strategy.</summary>
 /// <param name="Mutant">The bug that was searched for.</param>

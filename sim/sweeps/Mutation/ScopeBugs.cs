@@ -1,9 +1,8 @@
-using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.ModelChecking;
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Harness.Suites.Raft.Exhaust;
+using Vigil.Sim.Harness;
+using Vigil.Sim.ModelChecker;
+using Vigil.Sim.Suites;
 
-namespace Vigil.Sim.Harness.Mutation;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>The seeded bugs by which the scopes of the model checker are measured.</summary>
 internal static class ScopeBugs

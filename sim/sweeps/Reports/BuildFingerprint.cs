@@ -1,6 +1,6 @@
 using System.Reflection;
 
-namespace Vigil.Sim.Harness.Reports;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>Identifies builds, because the results of a seed only apply to the build that produced them.</summary>
 internal static class BuildFingerprint

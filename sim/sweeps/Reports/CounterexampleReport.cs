@@ -1,11 +1,10 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Determinism;
-using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.ModelChecking;
-using Vigil.Sim.Harness.Suites;
-using static Vigil.Sim.Testing.FailureSections;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
+using Vigil.Sim.ModelChecker;
+using Vigil.Sim.Suites;
+using static Vigil.Sim.Engine.FailureSections;
 
-namespace Vigil.Sim.Harness.Reports;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>Saves and describes a counterexample of the model checker, which needs no shrinking.</summary>
 internal static class CounterexampleReport

@@ -1,10 +1,9 @@
 using Vigil.Seams;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Schedules;
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Suites;
 
-namespace Vigil.Sim.Harness.Reports;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>The result of shrinking.</summary>
 /// <param name="Smallest">The smallest failing execution that was found.</param>

@@ -1,9 +1,9 @@
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Harness.Workloads;
-using Vigil.Sim.Testing;
-using static Vigil.Sim.Testing.FailureSections;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Suites;
+using static Vigil.Sim.Engine.FailureSections;
 
-namespace Vigil.Sim.Harness.Reports;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>Formats the report of a failure: the law, the seed, the trace, and the commands for it.</summary>
 internal static class FailureText

@@ -1,7 +1,7 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Suites;
 
-namespace Vigil.Sim.Harness.Reports;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>A recorded execution of any suite, replayed in a build that may differ from the original.</summary>
 /// <param name="Kind">The verdict of <see cref="ReplayRule"/>.</param>

@@ -1,7 +1,7 @@
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Testing;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Suites;
 
-namespace Vigil.Sim.Harness.Reports;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>A failure of a suite, as far as it was shrunk and saved.</summary>
 /// <param name="Run">The smallest execution.</param>

@@ -1,12 +1,9 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Determinism;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Engine.Schedules;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Suites;
 
-namespace Vigil.Sim.Harness.Reports;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>A replayable execution of any suite: its setup and its choices.</summary>
 internal sealed record Schedule

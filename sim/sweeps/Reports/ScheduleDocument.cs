@@ -2,12 +2,12 @@ using System.Collections;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Engine.Schedules;
-using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Suites;
 
-namespace Vigil.Sim.Harness.Reports;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>Converts between a <see cref="Schedule"/> and its file.</summary>
 internal static class ScheduleDocument

@@ -1,8 +1,8 @@
-using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Suites;
 
-namespace Vigil.Sim.Harness.Reports;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>Formats the command that reproduces an execution from its seed.</summary>
 internal static class SeedCommand

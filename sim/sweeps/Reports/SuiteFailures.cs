@@ -1,8 +1,8 @@
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Testing;
-using static Vigil.Sim.Testing.FailureSections;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Suites;
+using static Vigil.Sim.Engine.FailureSections;
 
-namespace Vigil.Sim.Harness.Reports;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>Takes a failure of any suite or property through the <see cref="FailurePipeline"/>.</summary>
 /// <param name="Program">The command that runs the simulator.</param>

@@ -1,7 +1,7 @@
 using System.Globalization;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Reports;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>Formats a failure as a C# test, as an alternative to a schedule file.</summary>
 internal static class TestCode
@@ -14,11 +14,10 @@ internal static class TestCode
         var seed = string.Create(CultureInfo.InvariantCulture, $"0x{schedule.Seed:x}");
         var choices = string.Join(", ", schedule.Choices);
         return $$"""
-            using Vigil.Sim.Engine.Choices;
-            using Vigil.Sim.Harness.Reports;
-            using Vigil.Sim.Harness.Suites;
-            using Vigil.Sim.Harness.Workloads;
-            using Vigil.Sim.Harness.Workloads.Faults;
+            using Vigil.Sim.Engine;
+            using Vigil.Sim.Harness;
+            using Vigil.Sim.Suites;
+            using Vigil.Sim.Sweeps;
             using Xunit;
 
             /// <summary>Violated {{schedule.Law}}; found by {{schedule.Strategy}}, seed {{seed}}; shrunk.</summary>

@@ -1,9 +1,8 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.Search.Guided;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Suites;
 
-namespace Vigil.Sim.Harness.Scoring;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>Records which seeds reach which mutants. Only those seeds can detect them.</summary>
 /// <param name="Seeds">By suite and mutant, the first seeds that reach it, in ascending order.</param>

@@ -1,10 +1,7 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Schedules;
-using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Testing;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Suites;
 
-namespace Vigil.Sim.Harness.Scoring;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>Formats how a mutant was detected, shrunk as far as the time permits.</summary>
 internal static class ShrunkStory

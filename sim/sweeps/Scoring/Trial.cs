@@ -1,10 +1,9 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.Search.Guided;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Suites;
 
-namespace Vigil.Sim.Harness.Scoring;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>The limits for testing a mutant.</summary>
 /// <param name="Executions">The maximum number of executions; at least 1.</param>
@@ -62,7 +61,7 @@ internal sealed class Trial(MutantSwitch mutants, ReachMap reach, TrialBudget bu
         var suites = SuiteCatalog.All.Where(suite => reach.Of(suite, id).Count > 0).ToList();
         if (suites.Count == 0)
         {
-            return (new TrialResult(id, key, Verdict.NotReached, [], null, null, null, 0, 0, 0), null);
+            return (new TrialResult(id, key, TrialVerdict.NotReached, [], null, null, null, 0, 0, 0), null);
         }
 
         var begin = cpu();
@@ -79,7 +78,7 @@ internal sealed class Trial(MutantSwitch mutants, ReachMap reach, TrialBudget bu
                 {
                     string[] laws = [.. run.Findings.Select(static finding => finding.Law).Distinct()];
                     var result = new TrialResult(
-                        id, key, Verdict.Killed, laws, $"{failure}", suite.Name, strategy, seed, executions,
+                        id, key, TrialVerdict.Killed, laws, $"{failure}", suite.Name, strategy, seed, executions,
                         (cpu() - begin).TotalSeconds);
                     return (result, run);
                 }
@@ -93,7 +92,7 @@ internal sealed class Trial(MutantSwitch mutants, ReachMap reach, TrialBudget bu
         }
 
         var survived = new TrialResult(
-            id, key, Verdict.Survived, [], null, null, null, 0, executions, (cpu() - begin).TotalSeconds);
+            id, key, TrialVerdict.Survived, [], null, null, null, 0, executions, (cpu() - begin).TotalSeconds);
         return (survived, null);
     }
 

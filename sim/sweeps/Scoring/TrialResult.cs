@@ -1,9 +1,9 @@
 using System.Text.Json.Serialization;
 
-namespace Vigil.Sim.Harness.Scoring;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>The result of testing a mutant.</summary>
-internal enum Verdict
+internal enum TrialVerdict
 {
     /// <summary>A law was broken, or an execution did not finish.</summary>
     Killed,
@@ -29,7 +29,7 @@ internal enum Verdict
 internal sealed record TrialResult(
     int Id,
     string Key,
-    Verdict Verdict,
+    TrialVerdict Verdict,
     IReadOnlyList<string> Laws,
     string? Message,
     string? Setup,
@@ -59,5 +59,5 @@ internal sealed record TrialResult(
 
     /// <summary>Creates the result of a mutant that ended its process.</summary>
     public static TrialResult Ended(int id, string key, string how, int executions, double seconds) =>
-        new(id, key, Verdict.Killed, [how], null, null, null, 0, executions, seconds);
+        new(id, key, TrialVerdict.Killed, [how], null, null, null, 0, executions, seconds);
 }

@@ -1,13 +1,10 @@
 using Vigil.Sim.Coyote;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Determinism;
-using Vigil.Sim.Harness.Clusters;
-using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Strategies;
-using Vigil.Sim.Testing.Hosting;
+using Vigil.Sim.Suites;
 
-namespace Vigil.Sim.Harness.Search;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>The result of a <see cref="SuiteSearch"/>.</summary>
 /// <param name="Executions">The number of executions, including the failing execution.</param>

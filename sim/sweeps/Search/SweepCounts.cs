@@ -1,8 +1,7 @@
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Clusters;
-using Vigil.Sim.Strategies.Estimates;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Search;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>The totals of a sweep or a part of one.</summary>
 /// <param name="Executions">The number of executions, including those that broke a law.</param>

@@ -1,6 +1,6 @@
-using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Search;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>What a sweep has simulated and checked, besides its <see cref="SweepCounts"/>.</summary>
 /// <param name="Servers">The number of servers, or initial members of clusters, in all executions.</param>

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 using Vigil.Cli;
 using Vigil.Client.Hosting;
 using Vigil.Server.Hosting;
-using Vigil.Sim.Audit.Servers;
+using Vigil.Sim.Audit;
 using Vigil.Tests.Impl.Server;
 using Xunit;
 

@@ -1,6 +1,6 @@
 using Vigil.Cli;
+using Vigil.Replica;
 using Vigil.Server;
-using Vigil.Server.Memory;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Cli;

@@ -3,9 +3,8 @@ using Vigil.Client.Hosting;
 using Vigil.Seams.Hosting;
 using Vigil.Server;
 using Vigil.Server.Hosting;
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Scheduling;
 using Xunit;
 using ClientWatchOptions = Vigil.Client.ClientWatchOptions;
 

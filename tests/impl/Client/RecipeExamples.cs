@@ -8,7 +8,7 @@ using Vigil.Client.Caching;
 using Vigil.Client.Concurrency;
 using Vigil.Client.Hosting;
 using Vigil.Server.Hosting;
-using Vigil.Sim.Audit.Servers;
+using Vigil.Sim.Audit;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using Vigil.Embedded;
 using Vigil.Server.Hosting;
-using Vigil.Sim.Audit.Servers;
+using Vigil.Sim.Audit;
 using Vigil.Storage;
 using Vigil.Tests.Support;
 using Xunit;

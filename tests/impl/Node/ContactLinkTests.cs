@@ -1,4 +1,4 @@
-using Vigil.Server.Node;
+using Vigil.Replica;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Node;

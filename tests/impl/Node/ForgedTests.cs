@@ -3,8 +3,7 @@ using Grpc.Core;
 using Vigil.Api.Peers;
 using Vigil.Core;
 using Vigil.Raft;
-using Vigil.Server.Node.Machine;
-using Vigil.Server.Node.Peers;
+using Vigil.Replica;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Node;

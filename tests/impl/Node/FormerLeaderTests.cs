@@ -3,7 +3,7 @@ using Grpc.Core;
 using Vigil.Api.Peers;
 using Vigil.Core;
 using Vigil.Raft;
-using Vigil.Server.Node.Machine;
+using Vigil.Replica;
 using Vigil.Storage;
 using Xunit;
 

@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Node;

@@ -1,7 +1,6 @@
 using Vigil.Core;
-using Vigil.Server.Node;
-using Vigil.Sim.Harness.Clusters.Servers;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Replica;
+using Vigil.Sim.Harness;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Node;

@@ -1,11 +1,8 @@
 using Microsoft.Extensions.Time.Testing;
 using Vigil.Core;
 using Vigil.Raft;
+using Vigil.Replica;
 using Vigil.Seams.Hosting;
-using Vigil.Server;
-using Vigil.Server.Auth;
-using Vigil.Server.Memory;
-using Vigil.Server.Node.Machine;
 using Vigil.Tests.Impl.Storage.Disk;
 using Xunit;
 

@@ -1,4 +1,4 @@
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 using Vigil.Storage;
 using Xunit;
 

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Google.Protobuf;
 using Vigil.Api.Peers;
-using Vigil.Server.Node.Machine;
+using Vigil.Replica;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Node;

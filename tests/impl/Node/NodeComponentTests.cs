@@ -1,7 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
-using Vigil.Server.Node;
-using Vigil.Server.Node.Leading;
-using Vigil.Server.Node.Waiting;
+using Vigil.Replica;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Node;

@@ -2,7 +2,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Core;
-using Vigil.Sim.Engine.Disk;
+using Vigil.Sim.Engine;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Node;

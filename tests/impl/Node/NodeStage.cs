@@ -1,16 +1,10 @@
 using Grpc.Core;
 using Vigil.Core;
 using Vigil.Raft;
-using Vigil.Server;
-using Vigil.Server.Node;
-using Vigil.Server.Node.Members;
-using Vigil.Server.Node.Proofs;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Disk;
+using Vigil.Replica;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Clusters.Servers;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Node;

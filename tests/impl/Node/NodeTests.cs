@@ -2,8 +2,8 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Core;
 using Vigil.Raft;
+using Vigil.Replica;
 using Vigil.Server;
-using Vigil.Server.Node.Machine;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Node;

@@ -3,8 +3,8 @@ using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.Extensions.Time.Testing;
 using Vigil.Api.Peers;
+using Vigil.Replica;
 using Vigil.Seams;
-using Vigil.Server.Node.Proofs;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Node;
@@ -93,7 +93,7 @@ public sealed class ProofTests
     [Fact]
     public void A_challenge_can_be_answered_only_with_the_secret()
     {
-        var identity = new Vigil.Server.ServerIdentity(7, 8);
+        var identity = new ServerIdentity(7, 8);
         var call = ChallengeProof.Call(Secret, [1, 2, 3]);
         Assert.True(ChallengeProof.IsProven(Secret, call));
         Assert.False(ChallengeProof.IsProven(Other, call));

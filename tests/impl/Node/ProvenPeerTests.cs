@@ -3,8 +3,7 @@ using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Vigil.Api.Peers;
 using Vigil.Raft;
-using Vigil.Server.Node.Peers;
-using Vigil.Server.Node.Proofs;
+using Vigil.Replica;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Node;

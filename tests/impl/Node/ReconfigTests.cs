@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Core;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Node;

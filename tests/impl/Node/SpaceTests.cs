@@ -1,6 +1,6 @@
 using Grpc.Core;
 using Vigil.Api;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Node;

@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Server.Hosting;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 using Vigil.Storage;
 using Vigil.Tests.Impl.Storage;
 using Xunit;

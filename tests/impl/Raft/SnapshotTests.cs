@@ -1,5 +1,5 @@
 using Vigil.Raft;
-using Vigil.Sim.Harness.Suites.Raft;
+using Vigil.Sim.Suites;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -1,13 +1,10 @@
 using System.IO.Compression;
 using System.Text.Json;
 using Vigil.Core;
-using Vigil.Server;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Disk;
+using Vigil.Replica;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Clusters.Servers;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 using Vigil.Storage;
 using Vigil.Tests.Impl.Storage;
 using Vigil.Tests.Support;

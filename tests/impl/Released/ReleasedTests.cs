@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Vigil.Samples.Locks;
-using Vigil.Sim.Engine.Schedules;
-using Vigil.Sim.Harness.Search.Guided;
-using Vigil.Sim.Harness.Workloads.Faults;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Sweeps;
 using Vigil.Sim.Testing;
 using Vigil.Tests.Support;
 using Xunit;

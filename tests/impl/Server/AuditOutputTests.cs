@@ -1,6 +1,6 @@
 using Vigil.Cli;
 using Vigil.Client.Hosting;
-using Vigil.Sim.Audit.Servers;
+using Vigil.Sim.Audit;
 using Vigil.Tests.Support;
 using Xunit;
 

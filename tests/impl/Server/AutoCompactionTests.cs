@@ -2,9 +2,9 @@ using Grpc.Core;
 using Microsoft.Extensions.Time.Testing;
 using Vigil.Api;
 using Vigil.Core;
+using Vigil.Replica;
 using Vigil.Seams.Hosting;
 using Vigil.Server;
-using Vigil.Server.Upkeep;
 using Xunit;
 using static Vigil.Tests.Impl.Server.ServedMember;
 

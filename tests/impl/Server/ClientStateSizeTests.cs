@@ -5,7 +5,7 @@ using Vigil.Api.Peers;
 using Vigil.Core;
 using Vigil.Embedded;
 using Vigil.Embedded.Hosting;
-using Vigil.Server.Auth;
+using Vigil.Replica;
 using Vigil.Server.Hosting;
 using Vigil.Server.Hosting.Transport;
 using Xunit;

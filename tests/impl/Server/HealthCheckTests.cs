@@ -5,12 +5,11 @@ using Microsoft.Extensions.Time.Testing;
 using Vigil.Api;
 using Vigil.Api.Peers;
 using Vigil.Core;
+using Vigil.Replica;
 using Vigil.Seams.Hosting;
 using Vigil.Server;
-using Vigil.Server.Auth;
 using Vigil.Server.Hosting;
 using Vigil.Server.Hosting.Pages;
-using Vigil.Server.Memory;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Server;

@@ -88,7 +88,7 @@ public sealed class JwtTests : IAsyncLifetime
         var time = new FakeTimeProvider();
         var own = Write("HS256", "own").Own;
         var tokens = TokensOf(new JwtOptions { SignMethod = "HS256", PrivateKeyFile = own }, time);
-        var token = await tokens.AssignAsync(new Vigil.Server.Auth.AuthInfo("alice", 1), default);
+        var token = await tokens.AssignAsync(new Replica.AuthInfo("alice", 1), default);
         time.Advance(TimeSpan.FromSeconds(299));
         Assert.Equal("alice", (await tokens.FindAsync(token, default))?.User);
         time.Advance(TimeSpan.FromSeconds(2));
@@ -157,7 +157,7 @@ public sealed class JwtTests : IAsyncLifetime
         if (isTaken)
         {
             var tokens = TokensOf(options, new FakeTimeProvider());
-            var token = await tokens.AssignAsync(new Vigil.Server.Auth.AuthInfo("alice", 1), default);
+            var token = await tokens.AssignAsync(new Replica.AuthInfo("alice", 1), default);
             Assert.Equal("alice", (await tokens.FindAsync(token, default))?.User);
             return;
         }
@@ -193,7 +193,7 @@ public sealed class JwtTests : IAsyncLifetime
 
     /// <summary>Without a cluster, which is needed only for tokens issued by other members.</summary>
     private static Vigil.Server.Auth.Jwt.JwtTokenProvider TokensOf(JwtOptions options, TimeProvider time) => new(
-        new Vigil.Server.Auth.AuthStore(time, new AuthOptions().TokenTtl), null!, JwtKeyFiles.Read(options), time);
+        new Replica.AuthStore(time, new AuthOptions().TokenTtl), null!, JwtKeyFiles.Read(options), time);
 
     private static async Task<string> LoginAsync(string url)
     {

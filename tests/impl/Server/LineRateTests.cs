@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
-using Vigil.Server;
+using Vigil.Replica;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Server;

@@ -1,5 +1,5 @@
+using Vigil.Replica;
 using Vigil.Server;
-using Vigil.Server.Memory;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Server;

@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Microsoft.Extensions.Time.Testing;
+using Vigil.Replica;
 using Vigil.Seams;
-using Vigil.Server.Memory;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Server;

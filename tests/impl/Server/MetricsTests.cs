@@ -6,7 +6,7 @@ using Vigil.Client.Hosting;
 using Vigil.Server;
 using Vigil.Server.Hosting;
 using Vigil.Server.Hosting.Observing;
-using Vigil.Sim.Audit.Servers;
+using Vigil.Sim.Audit;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -5,7 +5,7 @@ using Vigil.Api;
 using Vigil.Client.Hosting;
 using Vigil.Server.Hosting;
 using Vigil.Server.Hosting.Observing;
-using Vigil.Sim.Audit.Servers;
+using Vigil.Sim.Audit;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Google.Protobuf;
 using Vigil.Core;
+using Vigil.Replica;
 using Vigil.Seams;
 using Vigil.Server.Hosting.Gateway;
 using Vigil.Server.Mapping;

@@ -2,7 +2,7 @@ using System.Net;
 using Vigil.Api;
 using Vigil.Client.Hosting;
 using Vigil.Server.Hosting;
-using Vigil.Sim.Audit.Servers;
+using Vigil.Sim.Audit;
 using Vigil.Tests.Impl.Server.Tls;
 using Vigil.Tests.Support;
 using Xunit;

@@ -3,8 +3,8 @@ using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Time.Testing;
+using Vigil.Replica;
 using Vigil.Server.Hosting.Transport;
-using Vigil.Server.Memory;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Server;

@@ -5,8 +5,8 @@ using Google.Protobuf.Reflection;
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Api.Peers;
+using Vigil.Replica;
 using Vigil.Server.Hosting.Gateway;
-using Vigil.Server.Mapping;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Server;

@@ -1,8 +1,8 @@
 using System.Buffers;
 using Google.Protobuf;
 using Vigil.Core;
+using Vigil.Replica;
 using Vigil.Server.Mapping;
-using Vigil.Server.Memory;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Server;

@@ -4,6 +4,7 @@ using Grpc.Core;
 using Grpc.Core.Testing;
 using Microsoft.Extensions.Time.Testing;
 using Vigil.Api;
+using Vigil.Replica;
 using Vigil.Seams.Hosting;
 using Vigil.Server;
 using Xunit;

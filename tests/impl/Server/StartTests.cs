@@ -1,10 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
 using Vigil.Raft;
+using Vigil.Replica;
 using Vigil.Seams.Hosting;
 using Vigil.Server.Hosting;
-using Vigil.Server.Starting;
-using Vigil.Sim.Audit.Servers;
+using Vigil.Sim.Audit;
 using Vigil.Storage;
 using Xunit;
 

@@ -5,7 +5,7 @@ using Vigil.Client;
 using Vigil.Client.Hosting;
 using Vigil.Core;
 using Vigil.Server.Hosting;
-using Vigil.Sim.Audit.Servers;
+using Vigil.Sim.Audit;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Server;

@@ -1,7 +1,7 @@
 using System.Net;
 using Vigil.Client.Hosting;
 using Vigil.Server.Hosting;
-using Vigil.Sim.Audit.Servers;
+using Vigil.Sim.Audit;
 using Vigil.Tests.Support;
 using Xunit;
 

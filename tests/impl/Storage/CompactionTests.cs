@@ -1,6 +1,5 @@
 using Vigil.Raft;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Disk;
+using Vigil.Sim.Engine;
 using Vigil.Storage;
 using Vigil.Tests.Support;
 using Xunit;

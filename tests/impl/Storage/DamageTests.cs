@@ -1,5 +1,5 @@
-using Vigil.Sim.Engine.Disk;
-using Vigil.Sim.Harness.Suites.Storage;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Suites;
 using Vigil.Storage;
 using Xunit;
 

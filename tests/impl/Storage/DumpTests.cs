@@ -1,4 +1,4 @@
-using Vigil.Sim.Engine.Disk;
+using Vigil.Sim.Engine;
 using Vigil.Storage;
 using Xunit;
 

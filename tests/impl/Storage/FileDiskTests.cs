@@ -1,7 +1,7 @@
 using Vigil.Raft;
 using Vigil.Seams;
 using Vigil.Seams.Hosting;
-using Vigil.Sim.Harness.Suites.Storage;
+using Vigil.Sim.Suites;
 using Vigil.Storage;
 using Vigil.Tests.Support;
 using Xunit;

@@ -1,9 +1,7 @@
 using System.Runtime.ExceptionServices;
 using Vigil.Raft;
 using Vigil.Seams;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Disk;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 using Vigil.Storage;
 using Xunit;
 

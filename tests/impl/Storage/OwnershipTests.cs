@@ -1,7 +1,6 @@
 using Vigil.Raft;
 using Vigil.Seams;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Disk;
+using Vigil.Sim.Engine;
 using Vigil.Storage;
 using Vigil.Tests.Support;
 using Xunit;

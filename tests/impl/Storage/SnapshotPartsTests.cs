@@ -1,5 +1,5 @@
 using Vigil.Raft;
-using Vigil.Sim.Engine.Disk;
+using Vigil.Sim.Engine;
 using Vigil.Storage;
 using Xunit;
 

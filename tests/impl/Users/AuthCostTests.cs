@@ -2,7 +2,7 @@ using FsCheck;
 using FsCheck.Fluent;
 using Vigil.Api;
 using Vigil.Core;
-using Vigil.Server.Auth;
+using Vigil.Replica;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -1,9 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using Vigil.Sim.Audit;
-using Vigil.Sim.Audit.Files;
-using Vigil.Sim.Audit.Servers;
-using Vigil.Sim.Audit.Stories;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -1,5 +1,5 @@
 using Vigil.Model;
-using Vigil.Sim.Audit.Rounds;
+using Vigil.Sim.Audit;
 using Vigil.Tests.Sim.Oracle;
 using Xunit;
 

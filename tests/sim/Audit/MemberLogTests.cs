@@ -1,4 +1,4 @@
-using Vigil.Sim.Audit.Servers;
+using Vigil.Sim.Audit;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Audit;

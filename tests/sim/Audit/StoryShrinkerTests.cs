@@ -1,5 +1,5 @@
-using Vigil.Sim.Audit.Stories;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Audit;
+using Vigil.Sim.Harness;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Audit;

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Vigil.Sim.Audit.Wires;
+using Vigil.Sim.Audit;
 using Vigil.Tests.Support;
 using Xunit;
 

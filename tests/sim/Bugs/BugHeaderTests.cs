@@ -1,6 +1,5 @@
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Mutation.Etcd;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Sweeps;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -1,4 +1,4 @@
-using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Sweeps;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Bugs;

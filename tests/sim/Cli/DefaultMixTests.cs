@@ -1,9 +1,9 @@
-using Vigil.Sim.Cli.Run;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Search;
-using Vigil.Sim.Harness.Search.Sweeps;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Cli;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -1,5 +1,5 @@
 using Vigil.Cli;
-using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Sweeps;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -1,5 +1,5 @@
-using Vigil.Sim.Cli.Entry;
-using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Cli;
+using Vigil.Sim.Sweeps;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -1,5 +1,5 @@
-using Vigil.Sim.Cli.RaceFinder;
-using Vigil.Sim.Control.Workers;
+using Vigil.Sim.Cli;
+using Vigil.Sim.RaceFinder;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Cli;

@@ -1,4 +1,4 @@
-using Vigil.Sim.Cli.RaceFinder;
+using Vigil.Sim.Cli;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Cli;

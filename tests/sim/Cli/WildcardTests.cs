@@ -1,4 +1,4 @@
-using Vigil.Sim.Cli.Entry;
+using Vigil.Sim.Cli;
 using Vigil.Tests.Support;
 using Xunit;
 

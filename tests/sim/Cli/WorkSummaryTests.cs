@@ -1,7 +1,6 @@
-using Vigil.Sim.Cli.Run;
-using Vigil.Sim.Harness.Search;
-using Vigil.Sim.Harness.Search.Sweeps;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Cli;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Cli;

@@ -1,7 +1,6 @@
 using Vigil.Seams;
 using Vigil.Seams.Hosting;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Contracts;

@@ -9,15 +9,13 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Vigil.Api;
 using Vigil.Client.Hosting;
+using Vigil.Replica;
 using Vigil.Server.Hosting;
 using Vigil.Server.Hosting.Http2;
 using Vigil.Server.Hosting.Transport;
-using Vigil.Server.Memory;
-using Vigil.Sim.Audit.Wires;
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Audit;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Network.Flow;
-using Vigil.Sim.Engine.Scheduling;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Contracts;

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Vigil.Sim.Control;
+using Vigil.Sim.RaceFinder;
 using Vigil.Tests.Support;
 using Xunit;
 using FaultKinds = Vigil.Sim.Control.Faults;

@@ -1,9 +1,9 @@
 using System.Text;
 using System.Text.Json;
 using System.Xml.Linq;
-using Vigil.Sim.Cli.RaceFinder;
+using Vigil.Sim.Cli;
 using Vigil.Sim.Control;
-using Vigil.Sim.Control.Races;
+using Vigil.Sim.RaceFinder;
 using Vigil.Tests.Support;
 using Xunit;
 

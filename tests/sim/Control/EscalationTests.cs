@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Vigil.Sim.Control;
+using Vigil.Sim.RaceFinder;
 using Vigil.Sim.Testing;
 using Vigil.Tests.Support;
 using Xunit;

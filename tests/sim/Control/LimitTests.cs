@@ -1,4 +1,5 @@
 using Vigil.Sim.Control;
+using Vigil.Sim.RaceFinder;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -1,4 +1,4 @@
-using Vigil.Sim.Control;
+using Vigil.Sim.RaceFinder;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -1,6 +1,4 @@
-using Vigil.Sim.Control;
-using Vigil.Sim.Control.Workers;
-using Vigil.Sim.Framework;
+using Vigil.Sim.RaceFinder;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -4,8 +4,7 @@ using System.Runtime.Loader;
 using Vigil.Client;
 using Vigil.Core;
 using Vigil.Server;
-using Vigil.Sim.Control.Races;
-using Vigil.Sim.Control.Runners;
+using Vigil.Sim.RaceFinder;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Control;

@@ -1,4 +1,5 @@
 using Vigil.Sim.Control;
+using Vigil.Sim.RaceFinder;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Control;

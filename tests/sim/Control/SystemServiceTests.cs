@@ -1,6 +1,5 @@
 using System.Diagnostics;
-using Vigil.Sim.Control;
-using Vigil.Sim.Control.Workers;
+using Vigil.Sim.RaceFinder;
 using Vigil.Sim.Testing;
 using Xunit;
 

@@ -1,4 +1,4 @@
-using Vigil.Sim.Framework;
+using Vigil.Sim.RaceFinder;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Control;

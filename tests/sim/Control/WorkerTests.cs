@@ -1,5 +1,5 @@
 using Vigil.Sim.Control;
-using Vigil.Sim.Control.Workers;
+using Vigil.Sim.RaceFinder;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Control;

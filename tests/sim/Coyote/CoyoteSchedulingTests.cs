@@ -1,8 +1,9 @@
 using Vigil.Sim.Coyote;
-using Vigil.Sim.Harness.Search;
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 using Vigil.Sim.Testing;
 using Vigil.Tests.Support;
 using Xunit;

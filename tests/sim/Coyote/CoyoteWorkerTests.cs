@@ -1,8 +1,7 @@
 using Vigil.Sim.Coyote;
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing;
-using Vigil.Sim.Testing.Hosting;
 using Vigil.Tests.Sim.Workers;
 using Xunit;
 

@@ -1,10 +1,7 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Determinism;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Clusters;
-using Vigil.Sim.Harness.Search;
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 using Vigil.Tests.Support;
 using Xunit;
 

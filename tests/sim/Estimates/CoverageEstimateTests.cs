@@ -1,4 +1,4 @@
-using Vigil.Sim.Strategies.Estimates;
+using Vigil.Sim.Engine;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -1,7 +1,6 @@
 using Vigil.Seams;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Strategies.Estimates;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Suites;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -1,4 +1,4 @@
-using Vigil.Sim.Strategies.Estimates;
+using Vigil.Sim.Engine;
 using Vigil.Tests.Support;
 using Xunit;
 
@@ -38,9 +38,9 @@ public sealed class HeldOutTests
     public void The_measured_chance_excludes_executions_already_counted()
     {
         const int Kinds = 10_000;
-        var walk = new Vigil.Sim.Engine.Choices.RandomWalk(1);
+        var walk = new RandomWalk(1);
         var kinds = Enumerable.Range(0, Kinds)
-            .Select(_ => (ulong)walk.Choose(Vigil.Sim.Engine.Choices.ChoiceKind.Step, "", Kinds)).ToArray();
+            .Select(_ => (ulong)walk.Choose(ChoiceKind.Step, "", Kinds)).ToArray();
         var truth = 1 - ((double)kinds.Take(Kinds / 2).Distinct().Count() / Kinds);
         Assert.InRange(new HeldOut(kinds).NewChance(Kinds / 2), truth - 0.03, truth + 0.03);
     }

@@ -1,9 +1,8 @@
-using Vigil.Sim.Cli.Compare.Programs;
-using Vigil.Sim.Harness.Search;
-using Vigil.Sim.Harness.Search.Sweeps;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Cli;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Strategies;
-using Vigil.Sim.Strategies.Estimates;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 using Vigil.Tests.Sim.Strategies;
 using Vigil.Tests.Support;
 using Xunit;

@@ -1,6 +1,5 @@
-using Vigil.Sim.Harness.ModelChecking;
-using Vigil.Sim.Harness.ModelChecking.Hashing;
-using Vigil.Sim.Harness.Suites.Raft.Exhaust;
+using Vigil.Sim.ModelChecker;
+using Vigil.Sim.Suites;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Exhaust;

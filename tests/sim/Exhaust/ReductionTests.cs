@@ -1,6 +1,5 @@
-using Vigil.Sim.Cli.Compare.Programs;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Strategies.Exhaust;
+using Vigil.Sim.Cli;
+using Vigil.Sim.Engine;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Exhaust;

@@ -1,7 +1,6 @@
 using Vigil.Seams;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Strategies.Exhaust;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Suites;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -1,8 +1,7 @@
 using System.Collections;
 using System.Reflection;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Workloads;
-using Vigil.Sim.Harness.Workloads.Faults;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Faults;

@@ -1,5 +1,5 @@
-using Vigil.Server.Node.Peers;
-using Vigil.Sim.Harness.Clusters.Peers;
+using Vigil.Replica;
+using Vigil.Sim.Harness;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Faults;

@@ -1,5 +1,4 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -1,7 +1,5 @@
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Testing;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Faults;

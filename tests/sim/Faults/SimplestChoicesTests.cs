@@ -1,6 +1,5 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Clusters;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Faults;

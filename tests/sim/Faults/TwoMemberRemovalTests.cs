@@ -1,7 +1,5 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Clusters;
-using Vigil.Sim.Harness.Workloads;
-using Vigil.Sim.Harness.Workloads.Faults;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Faults;

@@ -117,7 +117,7 @@ public sealed class ConnectionTests
     public async Task The_bugs_of_the_outbox_are_found(string test, string? line)
     {
         const string Sample = "Vigil.Samples.Outbox";
-        var tests = await Vigil.Sim.Control.ControlledTests.OpenAsync(TestAssembly.PathOf(Sample), lists: false);
+        var tests = await Vigil.Sim.RaceFinder.ControlledTests.OpenAsync(TestAssembly.PathOf(Sample), lists: false);
         var result = await tests.SearchAsync(
             $"{Sample}.OutboxTests.{test}",
             new Vigil.Sim.Control.ScheduleOptions { Executions = line is null ? 50 : 500, ShrinkTime = TimeSpan.Zero });

@@ -1,5 +1,6 @@
 using Microsoft.Data.Sqlite;
 using Vigil.Sim.Control;
+using Vigil.Sim.RaceFinder;
 using Vigil.Sim.Testing;
 using Vigil.Tests.Support;
 using Xunit;

@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Disk;
+using Vigil.Sim.Engine;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Machines;

@@ -1,7 +1,6 @@
 using Vigil.Server.Hosting;
 using Vigil.Server.Hosting.Http2;
-using Vigil.Sim.Control;
-using Vigil.Sim.Control.Machines;
+using Vigil.Sim.RaceFinder;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Machines;

@@ -1,6 +1,4 @@
-using Vigil.Sim.Harness.ModelChecking;
-using Vigil.Sim.Harness.ModelChecking.Hashing;
-using Vigil.Sim.Harness.ModelChecking.Watches.Clients;
+using Vigil.Sim.ModelChecker;
 using Xunit;
 
 namespace Vigil.Tests.Sim.ModelChecking;

@@ -1,8 +1,6 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.ModelChecking;
-using Vigil.Sim.Harness.ModelChecking.Hashing;
-using Vigil.Sim.Harness.ModelChecking.Watches.Streams;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
+using Vigil.Sim.ModelChecker;
 using Xunit;
 
 namespace Vigil.Tests.Sim.ModelChecking;

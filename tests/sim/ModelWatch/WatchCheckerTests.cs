@@ -1,5 +1,5 @@
 using Vigil.Model;
-using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness;
 using Xunit;
 using static Vigil.Model.WatchResponse;
 using static Vigil.Model.WatchRule;

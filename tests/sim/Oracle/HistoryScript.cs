@@ -1,5 +1,5 @@
 using Vigil.Model;
-using Vigil.Sim.Harness.Checks.History;
+using Vigil.Sim.Harness;
 
 namespace Vigil.Tests.Sim.Oracle;
 

@@ -1,6 +1,6 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness;
 using Vigil.Tests.Support;
 
 namespace Vigil.Tests.Sim.Oracle;

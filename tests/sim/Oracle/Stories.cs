@@ -1,6 +1,5 @@
 using System.Text;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness;
 
 namespace Vigil.Tests.Sim.Oracle;
 

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using Vigil.Sim.Engine.Schedules;
-using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 using Vigil.Tests.Support;
 using Xunit;
 
@@ -168,7 +168,7 @@ public sealed class BadInputLaws
 
     private static Schedule SomeSchedule()
     {
-        var report = new Setup(SuiteCatalog.Server).Run(new Vigil.Sim.Engine.Choices.RandomWalk(5));
+        var report = new Setup(SuiteCatalog.Server).Run(new Vigil.Sim.Engine.RandomWalk(5));
         return Schedule.Of(report, 5, nameof(Strategy.Random));
     }
 }

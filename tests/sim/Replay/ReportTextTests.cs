@@ -1,13 +1,11 @@
 using dnlib.DotNet;
 using Google.Protobuf;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Harness.Search;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 using Vigil.Sim.Testing;
-using Vigil.Sim.Testing.Hosting;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Replay;

@@ -2,9 +2,9 @@ using System.Text.Json;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Vigil.Seams;
-using Vigil.Sim.Cli.Score;
-using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Mutation;
+using Vigil.Sim.Cli;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Mutants;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Scoring;

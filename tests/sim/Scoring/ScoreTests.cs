@@ -1,6 +1,6 @@
-using Vigil.Sim.Cli.Score;
-using Vigil.Sim.Harness.Scoring;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Cli;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 using Vigil.Tests.Support;
 using Xunit;
 
@@ -30,8 +30,9 @@ public sealed class ScoreTests : IDisposable
     [Fact]
     public void Complete_results_are_reused_and_a_truncated_last_line_is_ignored()
     {
-        Write(Result(1, Verdict.Killed), Result(2, Verdict.Survived));
-        File.AppendAllText(_folder.Results, ScoreFolder.LineOf(_folder.Fingerprint, Result(3, Verdict.Killed))[..40]);
+        Write(Result(1, TrialVerdict.Killed), Result(2, TrialVerdict.Survived));
+        File.AppendAllText(
+            _folder.Results, ScoreFolder.LineOf(_folder.Fingerprint, Result(3, TrialVerdict.Killed))[..40]);
         Assert.Equal([1, 2], _folder.ReadResults(_folder.Results).Keys);
     }
 
@@ -39,7 +40,7 @@ public sealed class ScoreTests : IDisposable
     public void An_invalid_line_before_the_end_is_named()
     {
         File.WriteAllText(_folder.Results, "{\n");
-        Write(Result(1, Verdict.Killed));
+        Write(Result(1, TrialVerdict.Killed));
         var failure = Assert.Throws<InvalidDataException>(() => _folder.ReadResults(_folder.Results));
         Assert.StartsWith($"{_folder.Results}:1 is not a score result", failure.Message, StringComparison.Ordinal);
     }
@@ -47,7 +48,7 @@ public sealed class ScoreTests : IDisposable
     [Fact]
     public void Results_for_other_sources_are_ignored()
     {
-        Write(Result(1, Verdict.Killed));
+        Write(Result(1, TrialVerdict.Killed));
         File.WriteAllText(_folder.Catalog, ScoreFolder.Text(_mutants[..4]));
         Assert.Empty(_folder.ReadResults(_folder.Results));
     }
@@ -69,8 +70,8 @@ public sealed class ScoreTests : IDisposable
     {
         SortedDictionary<int, TrialResult> results = new()
         {
-            [1] = Result(1, Verdict.Survived),
-            [2] = Result(2, Verdict.Killed),
+            [1] = Result(1, TrialVerdict.Survived),
+            [2] = Result(2, TrialVerdict.Killed),
         };
         SourceMutant[] mutants = [_mutants[0], _mutants[1] with { IsConcurrency = true }];
 
@@ -85,10 +86,10 @@ public sealed class ScoreTests : IDisposable
     {
         SortedDictionary<int, TrialResult> results = new()
         {
-            [1] = Result(1, Verdict.Killed),
-            [2] = Result(2, Verdict.Survived) with { UnitTest = "A.Test" },
-            [3] = Result(3, Verdict.Survived),
-            [4] = Result(4, Verdict.NotReached),
+            [1] = Result(1, TrialVerdict.Killed),
+            [2] = Result(2, TrialVerdict.Survived) with { UnitTest = "A.Test" },
+            [3] = Result(3, TrialVerdict.Survived),
+            [4] = Result(4, TrialVerdict.NotReached),
         };
         Directory.CreateDirectory(Path.Combine(_path, "sim", "mutants", "compiler"));
         File.WriteAllText(
@@ -137,6 +138,6 @@ public sealed class ScoreTests : IDisposable
         return new SourceMutant(id, key, name, "a.cs", id, 1, "A.B", "relation", "a", "b");
     }
 
-    private static TrialResult Result(int id, Verdict verdict) => new(
-        id, "", verdict, verdict == Verdict.Killed ? ["Ordered"] : [], null, "Server", "Random", 1, 1, 0.1);
+    private static TrialResult Result(int id, TrialVerdict verdict) => new(
+        id, "", verdict, verdict == TrialVerdict.Killed ? ["Ordered"] : [], null, "Server", "Random", 1, 1, 0.1);
 }

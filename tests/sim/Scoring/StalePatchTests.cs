@@ -1,5 +1,4 @@
-using Vigil.Sim.Mutation;
-using Vigil.Sim.Mutation.Bugs;
+using Vigil.Sim.Mutants;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -1,5 +1,5 @@
-using Vigil.Sim.Cli.Compare.Programs;
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Cli;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Strategies;
 using Xunit;
 
@@ -56,7 +56,7 @@ public sealed class LearningTests
 
     private static int Median(Func<Threads, Task> program, Strategy strategy) => Enumerable.Range(1, Searches)
         .Select(seed =>
-            ProgramSearch.Find(program, Vigil.Sim.Strategies.Searches.Create(strategy), (ulong)seed, Budget) ?? Budget)
+            ProgramSearch.Find(program, Vigil.Sim.Engine.Searches.Create(strategy), (ulong)seed, Budget) ?? Budget)
         .Order().ElementAt(Searches / 2);
 
     private sealed class Same : ISearch

@@ -1,5 +1,4 @@
-using Vigil.Sim.Strategies;
-using Vigil.Sim.Strategies.Estimates;
+using Vigil.Sim.Engine;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Strategies;

@@ -1,5 +1,4 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Strategies;
+using Vigil.Sim.Engine;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Strategies;

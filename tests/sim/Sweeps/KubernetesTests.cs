@@ -1,7 +1,7 @@
 using CliWrap;
 using k8s;
 using k8s.Models;
-using Vigil.Sim.Harness.Search.Sweeps;
+using Vigil.Sim.Sweeps;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -1,5 +1,5 @@
 using FsCheck;
-using Vigil.Sim.Harness.Search.Sweeps;
+using Vigil.Sim.Sweeps;
 using Vigil.Tests.Support;
 using Xunit;
 

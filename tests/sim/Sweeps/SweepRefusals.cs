@@ -1,7 +1,6 @@
 using System.Text;
-using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Harness.Search.Sweeps;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Sweeps;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Sweeps;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -1,4 +1,4 @@
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Sweeps;

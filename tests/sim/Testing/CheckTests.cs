@@ -1,9 +1,9 @@
 using System.Text.RegularExpressions;
 using Vigil.Samples.Locks;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Engine.Schedules;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing;
-using Vigil.Sim.Testing.Hosting;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -1,5 +1,6 @@
 using Vigil.Samples.Locks;
 using Vigil.Sim.Coyote;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Engine.Schedules;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing;

@@ -1,6 +1,6 @@
 using Vigil.Samples.Locks;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Testing;
-using Vigil.Sim.Testing.Explain;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -1,5 +1,5 @@
+using Vigil.Sim.Engine;
 using Vigil.Sim.Testing;
-using Vigil.Sim.Testing.Hosting;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Testing;

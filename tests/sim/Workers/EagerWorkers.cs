@@ -1,4 +1,4 @@
-using Vigil.Sim.Strategies;
+using Vigil.Sim.Engine;
 
 namespace Vigil.Tests.Sim.Workers;
 

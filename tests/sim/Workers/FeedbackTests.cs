@@ -1,7 +1,6 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Strategies;
-using Vigil.Sim.Testing.Hosting;
+using Vigil.Sim.Suites;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Workers;

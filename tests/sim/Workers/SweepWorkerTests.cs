@@ -1,10 +1,8 @@
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Search;
-using Vigil.Sim.Harness.Search.Sweeps;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Strategies;
-using Vigil.Sim.Testing.Hosting;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -1,5 +1,4 @@
-using Vigil.Sim.Strategies;
-using Vigil.Sim.Testing.Hosting;
+using Vigil.Sim.Engine;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Workers;

@@ -3,10 +3,8 @@ using Vigil.Api;
 using Vigil.Api.Peers;
 using Vigil.Raft;
 using Vigil.Seams;
-using Vigil.Server.Node.Members;
-using Vigil.Server.Node.Waiting;
 
-namespace Vigil.Server.Node.Leading;
+namespace Vigil.Replica;
 
 /// <summary>
 /// Has the leader disarm what would stop all writes for ever: any alarm of a removed member, and NOSPACE of a silent

@@ -1,8 +1,6 @@
 using Vigil.Raft;
-using Vigil.Server.Node.Machine;
-using Vigil.Server.Node.Peers;
 
-namespace Vigil.Server.Node.Leading;
+namespace Vigil.Replica;
 
 /// <summary>Rejects the writes that a follower forwards while it is far behind. Used by the node's loop only.</summary>
 /// <remarks>

@@ -2,10 +2,8 @@ using Grpc.Core;
 using Vigil.Core;
 using Vigil.Raft;
 using Vigil.Seams;
-using Vigil.Server.Auth;
-using Vigil.Server.Node.Waiting;
 
-namespace Vigil.Server.Node.Leading;
+namespace Vigil.Replica;
 
 /// <summary>
 /// Lease expiry, which only the leader decides: it proposes to revoke expired leases, and every member applies that.

@@ -2,11 +2,9 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Api.Peers;
 using Vigil.Seams;
-using Vigil.Server.Node.Machine;
-using Vigil.Server.Node.Members;
-using Vigil.Server.Node.Waiting;
+using Vigil.Server;
 
-namespace Vigil.Server.Node.Leading;
+namespace Vigil.Replica;
 
 /// <summary>
 /// Operations that only the leader can perform: they run here if this member leads, and are forwarded to the leader

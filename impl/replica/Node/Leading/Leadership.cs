@@ -1,7 +1,8 @@
 using Vigil.Api;
 using Vigil.Raft;
+using Vigil.Server;
 
-namespace Vigil.Server.Node.Leading;
+namespace Vigil.Replica;
 
 /// <summary>
 /// Tracks the current leader, since when it leads, and the callers that wait for a leadership transfer.

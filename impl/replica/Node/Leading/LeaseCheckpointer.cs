@@ -3,9 +3,8 @@ using Vigil.Api;
 using Vigil.Api.Peers;
 using Vigil.Core;
 using Vigil.Raft;
-using Vigil.Server.Node.Machine;
 
-namespace Vigil.Server.Node.Leading;
+namespace Vigil.Replica;
 
 /// <summary>
 /// The leader's part of <see cref="LeaseCheckpoints"/>: it continues with the times that it knows, writes them to the

@@ -1,4 +1,4 @@
-namespace Vigil.Server.Node.Leading;
+namespace Vigil.Replica;
 
 /// <summary>
 /// Notifies streams that require a leader when this member can't confirm one: it has known no leader, or its loop has

@@ -1,7 +1,7 @@
 using Vigil.Api;
 using Vigil.Raft;
 
-namespace Vigil.Server.Node.Leading;
+namespace Vigil.Replica;
 
 /// <summary>
 /// Decides on the leader whether a membership change may be proposed: of the voters after it, a majority must be able

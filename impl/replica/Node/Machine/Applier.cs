@@ -1,11 +1,8 @@
 using Vigil.Api;
 using Vigil.Api.Peers;
 using Vigil.Raft;
-using Vigil.Server.Node.Members;
-using Vigil.Server.Node.Peers;
-using Vigil.Server.Node.Waiting;
 
-namespace Vigil.Server.Node.Machine;
+namespace Vigil.Replica;
 
 /// <summary>
 /// Applies committed entries, each once and in order, and answers the callers that wait for them. Used by the node's

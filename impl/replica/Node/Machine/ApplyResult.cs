@@ -1,7 +1,7 @@
 using Vigil.Api;
 using Vigil.Core;
 
-namespace Vigil.Server.Node.Machine;
+namespace Vigil.Replica;
 
 /// <summary>The result of applying an entry of the log on this member.</summary>
 /// <param name="Store">The result of a store command, which is yet to be read or discarded.</param>

@@ -1,7 +1,7 @@
 using Vigil.Api.Peers;
 using Vigil.Core;
 
-namespace Vigil.Server.Node.Machine;
+namespace Vigil.Replica;
 
 /// <summary>Computes the hashes that members compare.</summary>
 internal static class DataHashes

@@ -1,4 +1,4 @@
-namespace Vigil.Server.Node.Machine;
+namespace Vigil.Replica;
 
 /// <summary>Tracks whether comparisons with other members have verified this member's data. Thread-safe.</summary>
 /// <remarks>

@@ -1,7 +1,7 @@
 using Vigil.Raft;
 using Vigil.Storage;
 
-namespace Vigil.Server.Node.Machine;
+namespace Vigil.Replica;
 
 /// <summary>Removes all compacted values from this member's disk. Used by the node's loop only.</summary>
 /// <remarks>

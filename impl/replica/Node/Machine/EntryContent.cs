@@ -3,7 +3,7 @@ using Vigil.Api.Peers;
 using Vigil.Core;
 using Vigil.Raft;
 
-namespace Vigil.Server.Node.Machine;
+namespace Vigil.Replica;
 
 /// <summary>
 /// The decoded content of a log entry. An entry is decoded completely before it is appended, and again before it is

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using Vigil.Api.Peers;
 using Vigil.Core;
 
-namespace Vigil.Server.Node.Machine;
+namespace Vigil.Replica;
 
 /// <summary>The compact form of the <see cref="LeaseTimes"/> in a snapshot.</summary>
 /// <param name="Term">The snapshot's term if that term has had a checkpoint; otherwise 0.</param>

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 using Vigil.Api.Peers;
 using Vigil.Core;
 
-namespace Vigil.Server.Node.Machine;
+namespace Vigil.Replica;
 
 /// <summary>
 /// The time left of long leases as far as the log tells, which every member tracks for the case that it leads. Used by

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Vigil.Core;
 
-namespace Vigil.Server.Node.Machine;
+namespace Vigil.Replica;
 
 /// <summary>Counts the memory that a node holds or sets aside for leases, as a part of its lessor's memory.</summary>
 /// <remarks>

@@ -3,7 +3,7 @@ using Google.Protobuf;
 using Vigil.Api.Peers;
 using Vigil.Core;
 
-namespace Vigil.Server.Node.Machine;
+namespace Vigil.Replica;
 
 /// <summary>Converts a store's manifest to its form on the disk, and back.</summary>
 internal static class ManifestFormat

@@ -3,7 +3,7 @@ using Google.Protobuf;
 using Vigil.Api.Peers;
 using Vigil.Core;
 
-namespace Vigil.Server.Node.Machine;
+namespace Vigil.Replica;
 
 /// <summary>Reads what <see cref="MemberHeadWriter"/> writes after the length, from parts of any size.</summary>
 /// <remarks>

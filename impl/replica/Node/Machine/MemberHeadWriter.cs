@@ -4,7 +4,7 @@ using Google.Protobuf;
 using Vigil.Api.Peers;
 using Vigil.Core;
 
-namespace Vigil.Server.Node.Machine;
+namespace Vigil.Replica;
 
 /// <summary>Writes a snapshot's head and its length in parts. The head is one <see cref="MemberState"/>.</summary>
 /// <remarks>Concatenated protobuf messages are one message, so the leases are written one at a time.</remarks>

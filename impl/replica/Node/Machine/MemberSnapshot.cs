@@ -3,7 +3,7 @@ using Vigil.Core;
 using Vigil.Raft;
 using Vigil.Seams;
 
-namespace Vigil.Server.Node.Machine;
+namespace Vigil.Replica;
 
 /// <summary>A member's state at one index of the log.</summary>
 /// <remarks>

@@ -2,7 +2,7 @@ using Vigil.Core;
 using Vigil.Raft;
 using Vigil.Storage;
 
-namespace Vigil.Server.Node.Machine;
+namespace Vigil.Replica;
 
 /// <summary>Reads a <see cref="MemberSnapshot"/> from a file or from another member, in parts.</summary>
 /// <param name="length">The length of the complete snapshot in bytes.</param>

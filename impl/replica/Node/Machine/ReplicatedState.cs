@@ -3,11 +3,9 @@ using Vigil.Api.Peers;
 using Vigil.Core;
 using Vigil.Raft;
 using Vigil.Seams;
-using Vigil.Server.Auth;
-using Vigil.Server.Node.Members;
 using Vigil.Storage;
 
-namespace Vigil.Server.Node.Machine;
+namespace Vigil.Replica;
 
 /// <summary>
 /// The replicated state machine: keys, leases, alarms, users and members. The same log produces the same state on

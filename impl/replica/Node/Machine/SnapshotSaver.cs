@@ -1,10 +1,9 @@
 using Vigil.Core;
 using Vigil.Raft;
 using Vigil.Seams;
-using Vigil.Server.Node.Waiting;
 using Vigil.Storage;
 
-namespace Vigil.Server.Node.Machine;
+namespace Vigil.Replica;
 
 /// <summary>
 /// Saves snapshots of this member's state, so that its log, its memory and its files of values can be freed. Used by

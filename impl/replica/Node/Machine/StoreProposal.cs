@@ -1,9 +1,8 @@
 using System.Buffers.Binary;
 using System.Text;
 using Vigil.Core;
-using Vigil.Server.Auth;
 
-namespace Vigil.Server.Node.Machine;
+namespace Vigil.Replica;
 
 /// <summary>
 /// A store command, as the data of a log entry. Nearly all entries are store commands, so they are not wrapped in a

@@ -1,9 +1,8 @@
 using Grpc.Core;
 using Vigil.Api.Peers;
 using Vigil.Seams;
-using Vigil.Server.Node.Waiting;
 
-namespace Vigil.Server.Node.Members;
+namespace Vigil.Replica;
 
 /// <summary>
 /// Publishes this member's name, its client URLs and the log format version that its build supports. Used by the

@@ -1,9 +1,8 @@
 using Vigil.Api.Peers;
 using Vigil.Core;
 using Vigil.Raft;
-using Vigil.Server.Node.Machine;
 
-namespace Vigil.Server.Node.Members;
+namespace Vigil.Replica;
 
 /// <summary>One of a cluster's initial members.</summary>
 /// <param name="Name">The member's name, unique among the founders.</param>

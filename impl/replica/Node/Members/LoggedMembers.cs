@@ -1,8 +1,7 @@
 using Vigil.Raft;
-using Vigil.Server.Node.Machine;
 using Vigil.Storage;
 
-namespace Vigil.Server.Node.Members;
+namespace Vigil.Replica;
 
 /// <summary>The members according to a snapshot and all entries after it, whether committed or not.</summary>
 internal sealed class LoggedMembers

@@ -2,9 +2,9 @@ using Vigil.Api;
 using Vigil.Api.Peers;
 using Vigil.Raft;
 using Vigil.Seams;
-using Vigil.Server.Node.Waiting;
+using Vigil.Server;
 
-namespace Vigil.Server.Node.Members;
+namespace Vigil.Replica;
 
 /// <summary>Checks and proposes membership changes. Thread-safe.</summary>
 /// <param name="node">This member.</param>

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Buffers.Binary;
 
-namespace Vigil.Server.Node.Members;
+namespace Vigil.Replica;
 
 /// <summary>
 /// Derives member and cluster ids. The initial members must agree on them without communication, so they are hashes

@@ -1,7 +1,7 @@
 using Vigil.Api;
 using Vigil.Api.Peers;
 
-namespace Vigil.Server.Node.Members;
+namespace Vigil.Replica;
 
 /// <summary>
 /// The cluster's members as of the last applied entry, with the names and addresses that Raft does not know.

@@ -1,4 +1,4 @@
-namespace Vigil.Server.Node.Members;
+namespace Vigil.Replica;
 
 /// <summary>
 /// Decides when a removed member stops: after the others have had time to receive its last messages. Used by the

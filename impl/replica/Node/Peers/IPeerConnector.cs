@@ -1,6 +1,6 @@
 using Grpc.Core;
 
-namespace Vigil.Server.Node.Peers;
+namespace Vigil.Replica;
 
 /// <summary>Connects a member to the others, over real or simulated connections. Thread-safe.</summary>
 internal interface IPeerConnector

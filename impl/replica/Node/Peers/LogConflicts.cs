@@ -1,8 +1,7 @@
 using Vigil.Raft;
-using Vigil.Server.Node.Machine;
 using Vigil.Storage;
 
-namespace Vigil.Server.Node.Peers;
+namespace Vigil.Replica;
 
 /// <summary>Keeps members with different committed entries from following each other. Used by the loop only.</summary>
 /// <remarks>

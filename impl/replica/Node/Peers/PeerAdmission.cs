@@ -1,8 +1,7 @@
 using Vigil.Raft;
-using Vigil.Server.Node.Machine;
 using Vigil.Storage;
 
-namespace Vigil.Server.Node.Peers;
+namespace Vigil.Replica;
 
 /// <summary>
 /// Refuses messages that no correct member sends given this member's current state. This is the last check before

@@ -1,6 +1,7 @@
 using Vigil.Raft;
+using Vigil.Server;
 
-namespace Vigil.Server.Node.Peers;
+namespace Vigil.Replica;
 
 /// <summary>Size limits of messages between members.</summary>
 internal static class PeerBounds

@@ -4,11 +4,9 @@ using Vigil.Api;
 using Vigil.Api.Peers;
 using Vigil.Raft;
 using Vigil.Seams;
-using Vigil.Server.Node.Machine;
-using Vigil.Server.Node.Waiting;
 using Vigil.Storage;
 
-namespace Vigil.Server.Node.Peers;
+namespace Vigil.Replica;
 
 /// <summary>A link to another member: an ordered stream of messages, which is reopened whenever it breaks.</summary>
 /// <remarks>Messages that can't be sent are dropped: Raft retransmits what is still needed. Thread-safe.</remarks>

@@ -1,12 +1,9 @@
 using Grpc.Core;
 using Vigil.Raft;
 using Vigil.Seams;
-using Vigil.Server.Node.Machine;
-using Vigil.Server.Node.Members;
-using Vigil.Server.Node.Waiting;
 using Vigil.Storage;
 
-namespace Vigil.Server.Node.Peers;
+namespace Vigil.Replica;
 
 /// <summary>
 /// The links to the other members. Used by the node's loop only, except for <see cref="Stop"/>, which is called after

@@ -1,4 +1,4 @@
-namespace Vigil.Server.Node.Peers;
+namespace Vigil.Replica;
 
 /// <summary>
 /// Counts refused messages and skipped entries, and reports them at a bounded rate: a flood of forged messages must

@@ -1,9 +1,8 @@
 using System.Runtime.CompilerServices;
 using Vigil.Core;
 using Vigil.Raft;
-using Vigil.Server.Node.Machine;
 
-namespace Vigil.Server.Node.Peers;
+namespace Vigil.Replica;
 
 /// <summary>
 /// Refuses messages that no correct member ever sends, whatever the receiver's state. They are checked before they

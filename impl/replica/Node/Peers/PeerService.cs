@@ -2,16 +2,14 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Api.Peers;
 using Vigil.Raft;
-using Vigil.Server.Mapping;
-using Vigil.Server.Node.Machine;
 using Vigil.Storage;
 
-namespace Vigil.Server.Node.Peers;
+namespace Vigil.Replica;
 
 /// <summary>The gRPC service that other members call. Thread-safe.</summary>
 /// <param name="node">The called member.</param>
 /// <param name="isOpen">
-/// Whether calls are accepted; otherwise callers have to use <see cref="Proofs.AuthenticatedPeerService"/>, and are
+/// Whether calls are accepted; otherwise callers have to use <see cref="AuthenticatedPeerService"/>, and are
 /// told so.
 /// </param>
 [BindServiceMethod(typeof(WireBinding), nameof(WireBinding.Bind))]

@@ -1,8 +1,6 @@
 using Grpc.Core;
-using Vigil.Server.Mapping;
-using Vigil.Server.Node.Proofs;
 
-namespace Vigil.Server.Node.Peers;
+namespace Vigil.Replica;
 
 /// <summary>
 /// The parts of a durable member that communicate with the other members: its node, its connections to them, and the

@@ -1,6 +1,6 @@
 using Grpc.Core;
 
-namespace Vigil.Server.Node.Peers;
+namespace Vigil.Replica;
 
 /// <summary>An incoming stream of messages from another member, which the node's loop may end. Thread-safe.</summary>
 internal sealed class PeerStream(CancellationToken ending) : IDisposable

@@ -2,7 +2,7 @@ using Google.Protobuf;
 using Vigil.Api.Peers;
 using Vigil.Raft;
 
-namespace Vigil.Server.Node.Peers;
+namespace Vigil.Replica;
 
 /// <summary>Converts Raft's messages to their wire format and back.</summary>
 internal static class PeerWire

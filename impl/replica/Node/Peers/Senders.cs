@@ -1,9 +1,7 @@
 using Grpc.Core;
 using Vigil.Api.Peers;
-using Vigil.Server.Node.Members;
-using Vigil.Server.Node.Waiting;
 
-namespace Vigil.Server.Node.Peers;
+namespace Vigil.Replica;
 
 /// <summary>
 /// Decides which senders may contact this member: the cluster's members, and those that other members confirm.

@@ -3,10 +3,9 @@ using Vigil.Api;
 using Vigil.Api.Peers;
 using Vigil.Core;
 using Vigil.Raft;
-using Vigil.Server.Node.Machine;
 using Vigil.Storage;
 
-namespace Vigil.Server.Node.Peers;
+namespace Vigil.Replica;
 
 /// <summary>
 /// Receives snapshots into files of values, one at a time: a new one aborts the previous one. Thread-safe.

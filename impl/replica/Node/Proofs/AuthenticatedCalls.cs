@@ -1,6 +1,6 @@
 using Vigil.Api.Peers;
 
-namespace Vigil.Server.Node.Proofs;
+namespace Vigil.Replica;
 
 /// <summary>The result of verifying an incoming call.</summary>
 internal enum CallStanding

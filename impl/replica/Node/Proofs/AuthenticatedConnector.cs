@@ -1,7 +1,6 @@
 using Grpc.Core;
-using Vigil.Server.Node.Peers;
 
-namespace Vigil.Server.Node.Proofs;
+namespace Vigil.Replica;
 
 /// <summary>Connects to other members with proven calls. Thread-safe.</summary>
 /// <param name="connector">Creates the underlying connections.</param>

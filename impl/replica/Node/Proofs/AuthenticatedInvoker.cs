@@ -2,7 +2,7 @@ using Grpc.Core;
 using Vigil.Api.Peers;
 using Vigil.Seams;
 
-namespace Vigil.Server.Node.Proofs;
+namespace Vigil.Replica;
 
 /// <summary>Calls another member with proofs, and accepts only answers with a valid proof. Thread-safe.</summary>
 /// <remarks>

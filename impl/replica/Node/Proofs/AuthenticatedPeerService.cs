@@ -1,10 +1,8 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api.Peers;
-using Vigil.Server.Mapping;
-using Vigil.Server.Node.Peers;
 
-namespace Vigil.Server.Node.Proofs;
+namespace Vigil.Replica;
 
 /// <summary>The gRPC service that other members call if they share a secret. Thread-safe.</summary>
 /// <remarks>Only the call's identification is read before a message's proof was verified.</remarks>

@@ -5,7 +5,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api.Peers;
 
-namespace Vigil.Server.Node.Proofs;
+namespace Vigil.Replica;
 
 /// <summary>
 /// Computes and verifies the proofs of one call's messages, on either side. A proof covers the direction, the

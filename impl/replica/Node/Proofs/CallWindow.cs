@@ -1,4 +1,4 @@
-namespace Vigil.Server.Node.Proofs;
+namespace Vigil.Replica;
 
 /// <summary>Detects replayed calls of one caller, which may arrive out of order. Not thread-safe.</summary>
 internal sealed class CallWindow

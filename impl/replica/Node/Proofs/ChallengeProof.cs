@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using Vigil.Api.Peers;
 
-namespace Vigil.Server.Node.Proofs;
+namespace Vigil.Replica;
 
 /// <summary>The proofs of the handshake before the first call.</summary>
 internal static class ChallengeProof

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
 
-namespace Vigil.Server.Node.Proofs;
+namespace Vigil.Replica;
 
 /// <summary>The secret that all members of a cluster share. It never leaves the process. Thread-safe.</summary>
 internal sealed class PeerSecret

@@ -1,8 +1,7 @@
 using System.Buffers.Binary;
 using Vigil.Seams;
-using Vigil.Server.Node.Waiting;
 
-namespace Vigil.Server.Node.Proofs;
+namespace Vigil.Replica;
 
 /// <summary>Generates unique and unpredictable numbers (nonces). Thread-safe.</summary>
 /// <remarks>

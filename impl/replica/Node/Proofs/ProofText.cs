@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Vigil.Server.Node.Proofs;
+namespace Vigil.Replica;
 
 /// <summary>
 /// The input of a proof: parts, each preceded by its length, so that different lists never have the same encoding.

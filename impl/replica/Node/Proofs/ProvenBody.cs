@@ -2,7 +2,7 @@ using System.Buffers;
 using Google.Protobuf;
 using Grpc.Core;
 
-namespace Vigil.Server.Node.Proofs;
+namespace Vigil.Replica;
 
 /// <summary>Serializes the content of a proven message, as the bytes that its proof covers.</summary>
 internal static class ProvenBody

@@ -2,7 +2,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api.Peers;
 
-namespace Vigil.Server.Node.Proofs;
+namespace Vigil.Replica;
 
 /// <summary>Reads the requests of a proven call, each after its proof was verified.</summary>
 /// <param name="first">The first request, which was already verified.</param>

@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using Vigil.Api.Peers;
 
-namespace Vigil.Server.Node.Proofs;
+namespace Vigil.Replica;
 
 /// <summary>
 /// A caller's session with another member until that one restarts: both sides' numbers and a counter of calls.

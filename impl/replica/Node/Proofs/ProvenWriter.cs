@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Vigil.Api.Peers;
 
-namespace Vigil.Server.Node.Proofs;
+namespace Vigil.Replica;
 
 /// <summary>Writes the requests of a streaming call with their proofs. One write at a time.</summary>
 internal sealed class ProvenWriter<TRequest, TResponse> : IClientStreamWriter<TRequest>, IDisposable

@@ -1,6 +1,6 @@
 using Vigil.Seams;
 
-namespace Vigil.Server.Node.Waiting;
+namespace Vigil.Replica;
 
 /// <summary>
 /// Generates numbers that no earlier run of this member's process has used, so that a late answer to an earlier run

@@ -1,4 +1,4 @@
-namespace Vigil.Server.Node.Waiting;
+namespace Vigil.Replica;
 
 /// <summary>The result of adding an item to a <see cref="Mailbox{T}"/>.</summary>
 internal enum EnqueueResult

@@ -1,6 +1,6 @@
 using Vigil.Api;
 
-namespace Vigil.Server.Node.Waiting;
+namespace Vigil.Replica;
 
 /// <summary>Converts results to the errors that clients get.</summary>
 internal static class EnqueueResults

@@ -1,4 +1,4 @@
-namespace Vigil.Server.Node.Waiting;
+namespace Vigil.Replica;
 
 /// <summary>A queue with many writers and one reader, until it is closed. Thread-safe.</summary>
 /// <remarks>

@@ -3,10 +3,8 @@ using Vigil.Api;
 using Vigil.Api.Peers;
 using Vigil.Core;
 using Vigil.Raft;
-using Vigil.Server.Auth;
-using Vigil.Server.Node.Machine;
 
-namespace Vigil.Server.Node.Waiting;
+namespace Vigil.Replica;
 
 /// <summary>This member's proposals, and the callers that wait until they are applied.</summary>
 /// <remarks>

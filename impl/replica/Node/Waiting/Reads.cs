@@ -1,9 +1,7 @@
 using Vigil.Api;
 using Vigil.Raft;
-using Vigil.Server.Node.Machine;
-using Vigil.Server.Node.Peers;
 
-namespace Vigil.Server.Node.Waiting;
+namespace Vigil.Replica;
 
 /// <summary>Confirms linearizable reads; reads that arrive together share one read index.</summary>
 /// <remarks><see cref="ConfirmAsync"/> is thread-safe; everything else is used by the node's loop only.</remarks>

@@ -1,4 +1,4 @@
-namespace Vigil.Server.Node.Waiting;
+namespace Vigil.Replica;
 
 /// <summary>A caller that waits for an answer. The first answer wins.</summary>
 internal interface IWaiter

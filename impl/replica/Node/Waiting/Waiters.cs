@@ -1,4 +1,4 @@
-namespace Vigil.Server.Node.Waiting;
+namespace Vigil.Replica;
 
 /// <summary>
 /// All callers that wait for an answer of this member. Every wait ends: with an answer, at its deadline, or when the

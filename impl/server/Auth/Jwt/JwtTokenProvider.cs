@@ -1,6 +1,7 @@
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
 using Vigil.Api;
+using Vigil.Replica;
 
 namespace Vigil.Server.Auth.Jwt;
 

@@ -6,6 +6,7 @@ using System.Text.Json;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using Vigil.Core;
+using Vigil.Replica;
 using Vigil.Seams;
 using Vigil.Server.Mapping;
 

@@ -4,7 +4,7 @@ using System.Text.Json;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using Grpc.Core;
-using Vigil.Server.Mapping;
+using Vigil.Replica;
 
 namespace Vigil.Server.Hosting.Gateway;
 

@@ -5,8 +5,8 @@ using System.Text;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Vigil.Replica;
 using Vigil.Server.Hosting.Transport;
-using Vigil.Server.Memory;
 
 namespace Vigil.Server.Hosting.Gateway;
 

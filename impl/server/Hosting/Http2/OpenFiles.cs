@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging;
+using Vigil.Replica;
 
 namespace Vigil.Server.Hosting.Http2;
 

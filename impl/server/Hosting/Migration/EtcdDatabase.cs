@@ -5,8 +5,8 @@ using Google.Protobuf;
 using Vigil.Api;
 using Vigil.Api.Peers;
 using Vigil.Core;
+using Vigil.Replica;
 using Vigil.Server.Bolt;
-using Vigil.Server.Node.Members;
 
 namespace Vigil.Server.Hosting.Migration;
 

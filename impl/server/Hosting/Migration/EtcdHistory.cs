@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Google.Protobuf;
 using Vigil.Core;
+using Vigil.Replica;
 using Vigil.Server.Bolt;
 using Vigil.Server.Mapping;
 

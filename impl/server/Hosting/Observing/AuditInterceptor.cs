@@ -6,6 +6,7 @@ using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Grpc.Health.V1;
 using Vigil.Api;
+using Vigil.Replica;
 using Vigil.Server.Mapping;
 
 namespace Vigil.Server.Hosting.Observing;

@@ -3,7 +3,7 @@ using System.Diagnostics.Metrics;
 using System.Globalization;
 using Vigil.Api;
 using Vigil.Core;
-using Vigil.Server.Node;
+using Vigil.Replica;
 
 namespace Vigil.Server.Hosting.Observing;
 

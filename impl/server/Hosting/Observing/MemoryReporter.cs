@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
-using Vigil.Server.Memory;
+using Vigil.Replica;
 
 namespace Vigil.Server.Hosting.Observing;
 

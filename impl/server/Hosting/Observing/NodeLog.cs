@@ -5,8 +5,7 @@ using Microsoft.Extensions.Options;
 using Vigil.Api;
 using Vigil.Core;
 using Vigil.Raft;
-using Vigil.Server.Node.Leading;
-using Vigil.Server.Node.Machine;
+using Vigil.Replica;
 
 namespace Vigil.Server.Hosting.Observing;
 

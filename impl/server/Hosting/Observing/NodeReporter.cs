@@ -1,7 +1,6 @@
 using Vigil.Api.Peers;
 using Vigil.Raft;
-using Vigil.Server.Node;
-using Vigil.Server.Node.Machine;
+using Vigil.Replica;
 
 namespace Vigil.Server.Hosting.Observing;
 

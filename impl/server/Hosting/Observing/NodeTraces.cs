@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using Vigil.Api.Peers;
 using Vigil.Raft;
-using Vigil.Server.Node.Machine;
+using Vigil.Replica;
 
 namespace Vigil.Server.Hosting.Observing;
 

@@ -1,3 +1,5 @@
+using Vigil.Replica;
+
 namespace Vigil.Server.Hosting.Observing;
 
 /// <summary>Decides when to warn about a condition that is normal for a short time. Thread-safe.</summary>

@@ -3,9 +3,8 @@ using System.Globalization;
 using Grpc.Core;
 using Microsoft.Extensions.Hosting;
 using Vigil.Api.Peers;
+using Vigil.Replica;
 using Vigil.Seams;
-using Vigil.Server.Node;
-using Vigil.Server.Node.Peers;
 
 namespace Vigil.Server.Hosting.Observing;
 

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Vigil.Replica;
 
 namespace Vigil.Server.Hosting.Observing;
 

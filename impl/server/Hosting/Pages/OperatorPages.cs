@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.Extensions.Primitives;
+using Vigil.Replica;
 using Vigil.Server.Hosting.Observing;
 
 namespace Vigil.Server.Hosting.Pages;

@@ -1,8 +1,8 @@
 using System.IO.Pipelines;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
+using Vigil.Replica;
 using Vigil.Seams;
-using Vigil.Server.Memory;
 
 namespace Vigil.Server.Hosting.Transport;
 

@@ -4,7 +4,7 @@ using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Options;
-using Vigil.Server.Memory;
+using Vigil.Replica;
 
 namespace Vigil.Server.Hosting.Transport;
 

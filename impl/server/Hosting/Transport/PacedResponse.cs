@@ -2,8 +2,8 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http.Features;
+using Vigil.Replica;
 using Vigil.Seams;
-using Vigil.Server.Memory;
 
 namespace Vigil.Server.Hosting.Transport;
 

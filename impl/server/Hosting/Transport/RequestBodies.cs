@@ -5,9 +5,8 @@ using Grpc.Net.Compression;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Vigil.Api;
+using Vigil.Replica;
 using Vigil.Server.Hosting.Gateway;
-using Vigil.Server.Mapping;
-using Vigil.Server.Memory;
 
 namespace Vigil.Server.Hosting.Transport;
 

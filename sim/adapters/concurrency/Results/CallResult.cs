@@ -1,6 +1,6 @@
 using System.Collections;
 using System.Globalization;
-using Vigil.Sim.Testing;
+using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.Concurrency.Results;
 

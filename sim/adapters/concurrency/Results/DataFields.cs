@@ -1,7 +1,6 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Testing;
+using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.Concurrency.Results;
 

@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Encodings.Web;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.Concurrency.Results;
 

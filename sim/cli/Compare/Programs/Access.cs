@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Cli.Compare.Programs;
+namespace Vigil.Sim.Cli;
 
 /// <summary>
 /// An access to shared memory. Awaiting it makes it a separate step, which the scheduler runs when it chooses to.

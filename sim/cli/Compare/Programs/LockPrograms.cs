@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Cli.Compare.Programs;
+namespace Vigil.Sim.Cli;
 
 /// <summary>Programs with bugs in their locking. Rewritten after SCTBench (Thomson et al. 2016).</summary>
 internal static class LockPrograms

@@ -1,6 +1,6 @@
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Cli.Compare.Programs;
+namespace Vigil.Sim.Cli;
 
 /// <summary>A lock with its condition variable. A thread that finds it taken tries again when it is released.</summary>
 internal sealed class Mutex

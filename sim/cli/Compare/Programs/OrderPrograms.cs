@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Cli.Compare.Programs;
+namespace Vigil.Sim.Cli;
 
 /// <summary>Programs that rely on an order that nothing enforces. Rewritten after SCTBench.</summary>
 internal static class OrderPrograms

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Cli.Compare.Programs;
+namespace Vigil.Sim.Cli;
 
 /// <summary>
 /// Small programs with one bug each, under the names of the SCTBench programs that they are modeled on.

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Cli.Compare.Programs;
+namespace Vigil.Sim.Cli;
 
 /// <summary>The result of one execution of a small program.</summary>
 /// <param name="Failure">The failure; null when there is none.</param>

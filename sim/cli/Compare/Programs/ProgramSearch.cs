@@ -1,8 +1,6 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Strategies;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Cli.Compare.Programs;
+namespace Vigil.Sim.Cli;
 
 /// <summary>Searches a small program for its bug.</summary>
 internal static class ProgramSearch

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Cli.Compare.Programs;
+namespace Vigil.Sim.Cli;
 
 /// <summary>
 /// Programs with a queue, a stack or an account that is not guarded well enough. Modeled on SCTBench.

@@ -1,6 +1,6 @@
 using Vigil.Seams;
 
-namespace Vigil.Sim.Engine.Network.Flow;
+namespace Vigil.Sim.Engine;
 
 /// <summary>The settings of a connection that transfers its messages in segments, under HTTP/2 flow control.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Engine.Network.Flow;
+namespace Vigil.Sim.Engine;
 
 /// <summary>The flow-control window of a stream or a connection, in one direction.</summary>
 /// <remarks>As in Kestrel, credit is returned only after more than half of the window has been read.</remarks>

@@ -1,6 +1,6 @@
 using Vigil.Seams;
 
-namespace Vigil.Sim.Engine.Network.Flow;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Cuts the frames of a <see cref="Pipe"/> into segments, and sends them as the windows allow.</summary>
 internal sealed class StreamFlow

@@ -2,7 +2,7 @@ using System.Buffers;
 using Grpc.Core;
 using Vigil.Seams;
 
-namespace Vigil.Sim.Engine.Network.Grpc;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Converts messages to bytes and back, with the marshallers of the generated code.</summary>
 internal static class Codec

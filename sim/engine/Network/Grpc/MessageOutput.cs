@@ -1,7 +1,7 @@
 using System.Buffers;
 using Vigil.Seams;
 
-namespace Vigil.Sim.Engine.Network.Grpc;
+namespace Vigil.Sim.Engine;
 
 /// <summary>The simulated side of <see cref="IMessageOutput"/>. Nothing is sent before a flush.</summary>
 internal sealed class MessageOutput(Pipe pipe) : IMessageOutput

@@ -1,6 +1,6 @@
 using Grpc.Core;
 
-namespace Vigil.Sim.Engine.Network.Grpc;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Reads the messages of a stream, at either end.</summary>
 internal class MessageReader<T>(Marshaller<T> marshaller, Pipe pipe) : IAsyncStreamReader<T>, IReceiver

@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Vigil.Seams;
 
-namespace Vigil.Sim.Engine.Network.Grpc;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Writes the messages of a stream, at either end. A write waits until the window has room.</summary>
 /// <param name="marshaller">Encodes the messages.</param>

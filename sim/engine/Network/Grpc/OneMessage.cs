@@ -1,6 +1,6 @@
 using Grpc.Core;
 
-namespace Vigil.Sim.Engine.Network.Grpc;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Reads the only frame of a call that has a single message in this direction.</summary>
 internal sealed class OneMessage<T>(Func<Frame, T> read) : IReceiver

@@ -1,6 +1,6 @@
 using Grpc.Core;
 
-namespace Vigil.Sim.Engine.Network.Grpc;
+namespace Vigil.Sim.Engine;
 
 /// <summary>A call as the server's handler sees it.</summary>
 internal sealed class ServerCall<TRequest, TResponse>

@@ -1,8 +1,6 @@
 using Grpc.Core;
-using Vigil.Sim.Engine.Network.Flow;
-using Vigil.Sim.Engine.Scheduling;
 
-namespace Vigil.Sim.Engine.Network.Grpc;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Calls a server over the simulated network. Generated clients take it instead of a channel.</summary>
 /// <remarks>

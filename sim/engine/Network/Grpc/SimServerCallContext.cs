@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Vigil.Seams;
 
-namespace Vigil.Sim.Engine.Network.Grpc;
+namespace Vigil.Sim.Engine;
 
 /// <summary>A call's context, as a service sees it.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Strategies.Estimates;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Estimates from the executions so far whether a search can stop.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Strategies.Estimates;
+namespace Vigil.Sim.Engine;
 
 /// <summary>A sample whose later part tests the estimates that are made from its earlier part.</summary>
 /// <remarks>

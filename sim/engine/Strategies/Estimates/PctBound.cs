@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Strategies.Estimates;
+namespace Vigil.Sim.Engine;
 
 /// <summary>The guarantee of PCT (Burckhardt, Kothari, Musuvathi, Nagarakatte 2010).</summary>
 internal static class PctBound

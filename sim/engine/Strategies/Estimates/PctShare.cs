@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Strategies.Estimates;
+namespace Vigil.Sim.Engine;
 
 /// <summary>The executions that PCT chose, and the size to which its guarantee applies.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Strategies.Estimates;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Counts how often each kind of execution was seen. Not thread-safe.</summary>
 /// <remarks>Takes about 50 bytes of memory for each kind.</remarks>

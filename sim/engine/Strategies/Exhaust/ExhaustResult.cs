@@ -1,6 +1,4 @@
-using Vigil.Sim.Engine.Choices;
-
-namespace Vigil.Sim.Strategies.Exhaust;
+namespace Vigil.Sim.Engine;
 
 /// <summary>The result of an exhaustive search of a small scope.</summary>
 /// <param name="Executions">The number of completed executions.</param>

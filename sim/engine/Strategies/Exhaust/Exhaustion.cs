@@ -1,6 +1,4 @@
-using Vigil.Sim.Engine.Choices;
-
-namespace Vigil.Sim.Strategies.Exhaust;
+namespace Vigil.Sim.Engine;
 
 /// <summary>
 /// Runs an execution of every equivalence class of a small scope: depth first, with source sets and sleep sets.

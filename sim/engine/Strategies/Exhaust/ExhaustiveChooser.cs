@@ -1,8 +1,6 @@
 using Vigil.Seams;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
 
-namespace Vigil.Sim.Strategies.Exhaust;
+namespace Vigil.Sim.Engine;
 
 /// <summary>
 /// Follows the path of choices that is being tried, and extends it at its end, without taking steps in the sleep set.

@@ -1,6 +1,4 @@
-using Vigil.Sim.Engine.Scheduling;
-
-namespace Vigil.Sim.Strategies.Exhaust;
+namespace Vigil.Sim.Engine;
 
 /// <summary>A point where more than one step was enabled, and what was tried there.</summary>
 /// <param name="enabled">The enabled steps, in the order in which they were enabled.</param>

@@ -1,8 +1,7 @@
 using System.Collections;
 using Vigil.Seams;
-using Vigil.Sim.Engine.Scheduling;
 
-namespace Vigil.Sim.Strategies.Exhaust;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Finds the pairs of steps in an execution that could have occurred in the opposite order.</summary>
 /// <remarks>

@@ -1,6 +1,4 @@
-using Vigil.Sim.Engine.Scheduling;
-
-namespace Vigil.Sim.Strategies.Exhaust;
+namespace Vigil.Sim.Engine;
 
 /// <summary>A step of one execution, with everything that it touched.</summary>
 /// <param name="Step">The step.</param>

@@ -1,6 +1,4 @@
-using Vigil.Sim.Engine.Choices;
-
-namespace Vigil.Sim.Testing.Explain;
+namespace Vigil.Sim.Engine;
 
 /// <summary>
 /// Measures how much each step contributed to a failure: how often it occurs when all choices up to that step are

@@ -1,6 +1,4 @@
-using Vigil.Sim.Engine.Choices;
-
-namespace Vigil.Sim.Testing.Explain;
+namespace Vigil.Sim.Engine;
 
 /// <summary>How often the failure occurs after a prefix of the choices.</summary>
 /// <param name="Choices">The length of the prefix.</param>

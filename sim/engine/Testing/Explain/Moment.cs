@@ -1,7 +1,6 @@
 using System.Text.Json.Serialization;
-using Vigil.Sim.Engine.Network;
 
-namespace Vigil.Sim.Testing.Explain;
+namespace Vigil.Sim.Engine;
 
 /// <summary>The kinds of moments.</summary>
 internal enum MomentKind

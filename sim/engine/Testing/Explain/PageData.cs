@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace Vigil.Sim.Testing.Explain;
+namespace Vigil.Sim.Engine;
 
 /// <summary>The data of a page, which its script reads as JSON.</summary>
 internal sealed record PageData

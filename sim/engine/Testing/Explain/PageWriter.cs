@@ -2,7 +2,7 @@ using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace Vigil.Sim.Testing.Explain;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Writes a page as a single, self-contained HTML file.</summary>
 internal static class PageWriter

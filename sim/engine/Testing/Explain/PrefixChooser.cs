@@ -1,6 +1,4 @@
-using Vigil.Sim.Engine.Choices;
-
-namespace Vigil.Sim.Testing.Explain;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Repeats a prefix of recorded choices and makes the rest at random.</summary>
 /// <param name="recorded">The recorded choices.</param>

@@ -1,7 +1,6 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Testing.Explain;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Prepares the failure of a test for a page: a lane for each machine or thread.</summary>
 internal static class TestPage

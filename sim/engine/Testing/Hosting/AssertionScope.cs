@@ -1,6 +1,7 @@
 using System.Reflection;
+using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Testing.Hosting;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Keeps NUnit from collecting the failed assertions of all executions in the result of their test.</summary>
 internal static class AssertionScope

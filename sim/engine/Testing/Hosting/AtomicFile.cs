@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Testing.Hosting;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Writes the files of failures, which a process that is ended meanwhile must not leave incomplete.</summary>
 internal static class AtomicFile

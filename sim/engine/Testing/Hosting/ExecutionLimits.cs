@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Testing.Hosting;
+namespace Vigil.Sim.Engine;
 
 /// <summary>The real time and the memory that the <see cref="Watchdog"/> grants an execution.</summary>
 /// <param name="StepTime">The real time of one step; zero for no limits at all.</param>

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.ExceptionServices;
 
-namespace Vigil.Sim.Testing.Hosting;
+namespace Vigil.Sim.Engine;
 
 /// <summary>A thread that runs one execution at a time, while its caller waits and watches.</summary>
 /// <remarks>.NET can't stop a thread, but a caller can abandon this one and go on to report the execution.</remarks>

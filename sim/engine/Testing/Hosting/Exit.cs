@@ -1,8 +1,7 @@
 using System.Diagnostics;
 using System.Reflection;
-using Vigil.Sim.Engine.Scheduling;
 
-namespace Vigil.Sim.Testing.Hosting;
+namespace Vigil.Sim.Engine;
 
 /// <summary>An escape from the simulation, recognized by its stack trace.</summary>
 /// <param name="Words">Describes the code that escaped, and what to write instead.</param>

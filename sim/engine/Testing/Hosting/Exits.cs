@@ -1,6 +1,6 @@
 using System.Diagnostics.Tracing;
 
-namespace Vigil.Sim.Testing.Hosting;
+namespace Vigil.Sim.Engine;
 
 /// <summary>
 /// Reports all work queued to the thread pool and every real timer, on the thread that queues or sets it.

@@ -1,8 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
-using Vigil.Sim.Engine.Scheduling;
 
-namespace Vigil.Sim.Testing.Hosting;
+namespace Vigil.Sim.Engine;
 
 /// <summary>
 /// Problems of one execution that are found outside its steps: unobserved exceptions, and code on other threads.

@@ -1,8 +1,6 @@
 using System.Globalization;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
 
-namespace Vigil.Sim.Testing.Hosting;
+namespace Vigil.Sim.Engine;
 
 /// <summary>What the <see cref="Watchdog"/> knows about an execution, which it polls from another thread.</summary>
 internal sealed class GuardedExecution

@@ -1,7 +1,8 @@
 using System.Diagnostics;
 using System.Reflection;
+using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Testing.Hosting;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Tells <see cref="Simulation"/> whether its caller is an FsCheck property.</summary>
 internal static class PropertyContext

@@ -1,6 +1,4 @@
-using Vigil.Sim.Engine.Choices;
-
-namespace Vigil.Sim.Testing.Hosting;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Thrown when an execution has exceeded its <see cref="ExecutionLimits"/>.</summary>
 /// <remarks>Such an execution is neither repeated nor shrunk, because each repetition would take as long.</remarks>

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
-namespace Vigil.Sim.Testing.Hosting;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Finds what to give <c>dotnet test</c>, so that it runs the same tests from any folder.</summary>
 internal static class TestProject

@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
-using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Schedules;
+using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Testing.Hosting;
+namespace Vigil.Sim.Engine;
 
 /// <summary>The settings of a test from its environment, and where its failures are saved.</summary>
 /// <param name="Schedule">The path of a schedule to replay; empty for none.</param>

@@ -1,8 +1,7 @@
 using System.Runtime.ExceptionServices;
 using System.Threading.Tasks.Dataflow;
-using Vigil.Sim.Strategies;
 
-namespace Vigil.Sim.Testing.Hosting;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Runs executions on several thread-pool threads.</summary>
 /// <remarks>Each execution runs on one thread from start to end, and shares no mutable state with others.</remarks>

@@ -1,8 +1,6 @@
 using System.Diagnostics;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
 
-namespace Vigil.Sim.Testing.Hosting;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Bounds the real time and the memory of every execution.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Checks.History;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// What the clients of one execution did and observed, in one total order. It contains nothing from inside the

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Checks.History;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The effect of a fault on the processes involved.</summary>
 internal enum FaultEffect

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Checks.History;
+namespace Vigil.Sim.Harness;
 
 /// <summary>A hash that a member reported of its key-value history.</summary>
 /// <param name="Member">The member's name.</param>

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Checks.History;
+namespace Vigil.Sim.Harness;
 
 /// <summary>A line of a story that no law looks at.</summary>
 /// <param name="Seq">The sequence number of what was recorded before it.</param>

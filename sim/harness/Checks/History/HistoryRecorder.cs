@@ -1,6 +1,6 @@
 using Vigil.Model;
 
-namespace Vigil.Sim.Harness.Checks.History;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// Records what the clients of one execution do and observe. Not thread-safe: each execution runs on one thread.

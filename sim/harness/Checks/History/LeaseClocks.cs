@@ -1,6 +1,6 @@
 using Vigil.Model;
 
-namespace Vigil.Sim.Harness.Checks.History;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Tracks until when each lease must exist, according to the responses that clients received.</summary>
 /// <remarks>

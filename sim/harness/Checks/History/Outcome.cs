@@ -1,6 +1,6 @@
 using Vigil.Model;
 
-namespace Vigil.Sim.Harness.Checks.History;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The outcome of an operation, as its client knows it. The default is <see cref="Unknown"/>.</summary>
 internal readonly record struct Outcome

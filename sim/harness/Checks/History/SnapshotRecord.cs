@@ -1,6 +1,6 @@
 using Vigil.Model;
 
-namespace Vigil.Sim.Harness.Checks.History;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The state of a range that a watch's user received in place of compacted history.</summary>
 /// <param name="Watch">The ID of the watch that it replaced.</param>

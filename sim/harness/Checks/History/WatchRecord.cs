@@ -1,6 +1,6 @@
 using Vigil.Model;
 
-namespace Vigil.Sim.Harness.Checks.History;
+namespace Vigil.Sim.Harness;
 
 /// <summary>One logical watch: everything it delivered to its user, across all its streams.</summary>
 internal sealed class WatchRecord

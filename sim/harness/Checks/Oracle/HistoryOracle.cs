@@ -1,6 +1,4 @@
-using Vigil.Sim.Harness.Checks.History;
-
-namespace Vigil.Sim.Harness.Checks.Oracle;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Judges a client history by the laws of a store with watches. It has no access to the server.</summary>
 /// <param name="options">How strictly and how long to check; null for the defaults.</param>

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Checks.Oracle;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// A guarantee of the system, identified by name. There is one instance per law; compare by reference.

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Checks.Oracle;
+namespace Vigil.Sim.Harness;
 
 /// <summary>How strictly and how long the oracle checks.</summary>
 internal sealed record OracleOptions

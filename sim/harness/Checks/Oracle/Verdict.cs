@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Checks.Oracle;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The oracle's verdict on one history.</summary>
 /// <param name="Violations">The violations found; empty when there were none.</param>

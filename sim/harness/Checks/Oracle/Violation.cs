@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Checks.Oracle;
+namespace Vigil.Sim.Harness;
 
 /// <summary>A violation of a law, with the details that reports highlight.</summary>
 /// <param name="Law">The violated law.</param>

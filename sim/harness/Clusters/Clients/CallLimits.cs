@@ -1,9 +1,8 @@
 using Grpc.Core;
 using Vigil.Api;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Clusters.Clients;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Checks that a client's calls respect their timeouts, and cancels some of them.</summary>
 /// <param name="client">The client's process.</param>

@@ -1,7 +1,4 @@
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Checks.Oracle;
-
-namespace Vigil.Sim.Harness.Clusters.Clients;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Reassembles fragmented watch responses and checks that they were only fragmented where necessary.</summary>
 /// <param name="isWanted">Whether the stream's watches requested fragments.</param>

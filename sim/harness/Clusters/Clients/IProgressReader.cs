@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Clusters.Clients;
+namespace Vigil.Sim.Harness;
 
 /// <summary>A reader of watches that may have requested progress notifications.</summary>
 internal interface IProgressReader

@@ -1,6 +1,6 @@
 using Vigil.Model;
 
-namespace Vigil.Sim.Harness.Clusters.Clients;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The leases that the clients of an execution have requested, newest last.</summary>
 internal sealed class LeaseBook

@@ -3,7 +3,7 @@ using Vigil.Model;
 using Vigil.Seams;
 using KeyRange = Vigil.Model.KeyRange;
 
-namespace Vigil.Sim.Harness.Clusters.Clients;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// Sends requests through the client library, using either the full API or its shorthand methods for simple requests.

@@ -2,9 +2,8 @@ using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Model;
 using Vigil.Seams;
-using Vigil.Sim.Harness.Checks.History;
 
-namespace Vigil.Sim.Harness.Clusters.Clients;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Translates between the wire format and the reference model's types.</summary>
 /// <remarks>Only this class knows both. The model shares no code with the store, and therefore no bugs.</remarks>

@@ -1,6 +1,6 @@
 using Grpc.Core;
 
-namespace Vigil.Sim.Harness.Clusters.Clients;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Wraps a client's connection to one server and counts its attempts.</summary>
 /// <remarks>

@@ -1,9 +1,8 @@
 using System.Runtime.CompilerServices;
 using Vigil.Client;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Clusters.Clients;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// Checks that a client backs off between retries according to its options. Otherwise the clients of a server that

@@ -1,7 +1,4 @@
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Checks.Oracle;
-
-namespace Vigil.Sim.Harness.Clusters.Clients;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// Tracks the requests of one watch stream that have no response yet, in the order in which they were sent.

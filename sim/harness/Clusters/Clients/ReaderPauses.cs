@@ -1,6 +1,4 @@
-using Vigil.Sim.Harness.Workloads;
-
-namespace Vigil.Sim.Harness.Clusters.Clients;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The pauses that make a client's watch readers slow, until they are told to hurry.</summary>
 internal sealed class ReaderPauses(TimeProvider clock)

@@ -1,7 +1,7 @@
 using System.Reflection;
 using Vigil.Seams;
 
-namespace Vigil.Sim.Harness.Clusters.Clients;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// Counts the callbacks registered with a token. A call must not leave any behind on a long-lived token, since that

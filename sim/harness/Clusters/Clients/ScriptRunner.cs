@@ -1,8 +1,6 @@
 using Vigil.Model;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Workloads;
 
-namespace Vigil.Sim.Harness.Clusters.Clients;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Takes the steps of a client's script beside other clients, and records its calls for the oracle.</summary>
 /// <remarks>A derived class sends the requests to one kind of store, and takes the steps that only it has.</remarks>

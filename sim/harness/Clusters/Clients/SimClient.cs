@@ -2,14 +2,10 @@ using Grpc.Core;
 using Vigil.Client;
 using Vigil.Model;
 using Vigil.Seams;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Engine;
 using KeyRange = Vigil.Model.KeyRange;
 
-namespace Vigil.Sim.Harness.Clusters.Clients;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Runs a script with the production client library, and records what it observes.</summary>
 /// <param name="number">The client's index, from 0.</param>

@@ -2,17 +2,12 @@ using System.Security.Cryptography;
 using Grpc.Core;
 using Vigil.Client;
 using Vigil.Core;
+using Vigil.Replica;
 using Vigil.Seams;
 using Vigil.Server;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Servers;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Clusters.Clients;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Checks what a server reports about itself against what is known from outside.</summary>
 internal sealed class SimInspector(

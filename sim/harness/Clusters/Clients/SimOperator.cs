@@ -1,13 +1,9 @@
 using Grpc.Core;
 using Vigil.Client;
 using Vigil.Seams;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Clusters.Servers;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Clusters.Clients;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// The steps that a client executes as an operator: alarms, hashes and leadership transfers. The servers are judged

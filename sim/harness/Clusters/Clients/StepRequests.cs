@@ -1,8 +1,6 @@
 using Vigil.Model;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Workloads;
 
-namespace Vigil.Sim.Harness.Clusters.Clients;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Turns script steps into requests, based on what the client knows at that time.</summary>
 /// <param name="client">The client's index, from 0.</param>

@@ -1,12 +1,8 @@
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Client;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Workloads;
 
-namespace Vigil.Sim.Harness.Clusters.Clients;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Opens many watches on one stream without the client library, as third-party clients do.</summary>
 /// <remarks>The stream is not reopened when it breaks; its watches then end for their user.</remarks>

@@ -1,8 +1,7 @@
 using System.Globalization;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks.History;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Clusters.Clients;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Describes unfinished work, for reports about timeouts.</summary>
 internal static class Waiting

@@ -1,11 +1,7 @@
 using Vigil.Api;
 using Vigil.Client;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Workloads;
 
-namespace Vigil.Sim.Harness.Clusters.Clients;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// Reads one watch at its own pace until it ends, and records what it receives. It may crash and resume on the way.

@@ -3,7 +3,7 @@ using Vigil.Embedded;
 using Vigil.Model;
 using FilterType = Vigil.Api.WatchCreateRequest.Types.FilterType;
 
-namespace Vigil.Sim.Harness.Clusters.Clients;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Translates the model's watch requests for each API, and the responses of each API for the model.</summary>
 internal static class WatchMapping

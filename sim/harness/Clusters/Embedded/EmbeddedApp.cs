@@ -1,15 +1,10 @@
 using Vigil.Core;
 using Vigil.Embedded;
-using Vigil.Server;
-using Vigil.Sim.Engine.Disk;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Invariants;
-using Vigil.Sim.Harness.Clusters.Servers;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Replica;
+using Vigil.Sim.Engine;
 using Vigil.Storage;
 
-namespace Vigil.Sim.Harness.Clusters.Embedded;
+namespace Vigil.Sim.Harness;
 
 /// <summary>An application with an embedded store: its disk, which survives crashes, and its current process.</summary>
 /// <param name="scheduler">The scheduler to run on.</param>

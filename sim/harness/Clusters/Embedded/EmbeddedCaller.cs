@@ -1,14 +1,11 @@
 using Vigil.Core;
 using Vigil.Embedded;
 using Vigil.Model;
+using Vigil.Replica;
 using Vigil.Server.Mapping;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Clients;
-using Vigil.Sim.Harness.Workloads;
-using static Vigil.Sim.Harness.Clusters.Clients.ModelMapping;
+using static Vigil.Sim.Harness.ModelMapping;
 
-namespace Vigil.Sim.Harness.Clusters.Embedded;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Runs a client's script on an embedded store. After a crash, it continues with the next step.</summary>
 /// <remarks>Steps for operators and leases are skipped. <c>EmbeddedApiTest</c> checks leases.</remarks>

@@ -1,11 +1,7 @@
 using Vigil.Core;
 using Vigil.Embedded;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Clients;
-using Vigil.Sim.Harness.Workloads;
 
-namespace Vigil.Sim.Harness.Clusters.Embedded;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// Consumes a watch of an embedded store as applications do. It keeps responses, falls behind, is canceled, and

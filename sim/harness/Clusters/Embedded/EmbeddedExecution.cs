@@ -1,15 +1,8 @@
 using Vigil.Model;
-using Vigil.Sim.Engine.Disk;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Clients;
-using Vigil.Sim.Harness.Clusters.Invariants;
-using Vigil.Sim.Harness.Workloads;
-using Vigil.Sim.Harness.Workloads.Faults;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Clusters.Embedded;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Runs a workload through the embedded API, and checks its history with the oracle of the servers.</summary>
 /// <remarks>

@@ -1,8 +1,8 @@
 using Vigil.Core;
 using Vigil.Embedded;
-using Vigil.Sim.Engine.Disk;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Clusters.Embedded;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The memory and the disk of an application, with the store's sizes at 1/256 of production.</summary>
 /// <param name="HeapBytes">The memory that the process may use.</param>

@@ -1,15 +1,6 @@
-using Vigil.Sim.Engine.Disk;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Clients;
-using Vigil.Sim.Harness.Clusters.Servers;
-using Vigil.Sim.Harness.Workloads;
-using Vigil.Sim.Harness.Workloads.Faults;
-using Vigil.Sim.Testing;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Clusters.Faults;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// Takes one member out of an otherwise healthy cluster and checks that clients who know another one are still

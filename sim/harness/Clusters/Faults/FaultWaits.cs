@@ -1,6 +1,6 @@
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Clusters.Faults;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Waits for the duration of a fault.</summary>
 internal static class FaultWaits

@@ -1,9 +1,9 @@
 using Vigil.Core;
 using Vigil.Raft;
-using Vigil.Server.Node.Machine;
+using Vigil.Replica;
 using Vigil.Storage;
 
-namespace Vigil.Sim.Harness.Clusters.Faults;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Damage that no checksum shows, so that only a comparison with other members can find it.</summary>
 internal static class LogDamage

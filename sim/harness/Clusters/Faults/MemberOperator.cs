@@ -1,11 +1,7 @@
 using Grpc.Core;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Servers;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Clusters.Faults;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// Changes the members of a cluster as an operator would: tries one member after another until one succeeds, and

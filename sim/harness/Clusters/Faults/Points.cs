@@ -1,8 +1,6 @@
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.Workloads.Faults;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Clusters.Faults;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Counts the steps of each kind of work, and starts the faults that wait for one of them.</summary>
 /// <remarks>Work gets its name at the seams, so new code has points without being listed.</remarks>

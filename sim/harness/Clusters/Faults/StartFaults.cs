@@ -1,18 +1,11 @@
 using Grpc.Core;
 using Grpc.Core.Interceptors;
+using Vigil.Replica;
 using Vigil.Server.Hosting;
-using Vigil.Server.Node.Machine;
-using Vigil.Server.Node.Peers;
-using Vigil.Server.Node.Proofs;
-using Vigil.Server.Starting;
-using Vigil.Sim.Engine.Disk;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Clusters.Servers;
-using Vigil.Sim.Harness.Workloads.Faults;
+using Vigil.Sim.Engine;
 using Vigil.Storage;
 
-namespace Vigil.Sim.Harness.Clusters.Faults;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The faults in which an operator stops a member, or starts it with another directory or flag.</summary>
 internal sealed class StartFaults(SimCluster cluster, HistoryRecorder history, SimProcess process)

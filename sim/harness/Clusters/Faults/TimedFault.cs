@@ -1,8 +1,6 @@
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Testing;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Clusters.Faults;
+namespace Vigil.Sim.Harness;
 
 /// <summary>A fault that lasts for a given time, and whose start and end are recorded in the history.</summary>
 /// <param name="Apply">Applies the fault.</param>

@@ -2,11 +2,8 @@ using System.Collections;
 using System.Globalization;
 using System.Reflection;
 using Google.Protobuf;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Servers;
 
-namespace Vigil.Sim.Harness.Clusters.Invariants;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Checks that the members hold identical data once all faults are healed and the cluster is idle.</summary>
 internal static class AgreementCheck
@@ -73,7 +70,7 @@ internal static class AgreementCheck
     /// <summary>
     /// Checks that the member list shown to clients matches Raft's configuration, including the roles.
     /// </summary>
-    private static void CheckCounted(string name, Vigil.Server.Node.ClusterNode node, Action<Law, string> fail)
+    private static void CheckCounted(string name, Replica.ClusterNode node, Action<Law, string> fail)
     {
         var (_, conf) = node.Counted;
         var voters = node.Members.Where(member => !member.IsLearner).Select(member => member.ID);
@@ -87,7 +84,7 @@ internal static class AgreementCheck
 
     /// <summary>Checks that every running member has published its client URLs.</summary>
     private static void CheckPublished(
-        MemberHost member, Vigil.Server.Node.ClusterNode node, Action<Law, string> fail)
+        MemberHost member, Replica.ClusterNode node, Action<Law, string> fail)
     {
         var listed = node.Members.FirstOrDefault(other => other.ID == member.Identity.MemberId);
         if (listed is not null
@@ -97,7 +94,7 @@ internal static class AgreementCheck
         }
     }
 
-    private static void CheckStats(string name, Vigil.Server.Node.NodeStats stats, Action<Law, string> fail)
+    private static void CheckStats(string name, Replica.NodeStats stats, Action<Law, string> fail)
     {
         // A member's own proposals may still be under way; leftovers are checked when it stops.
         if (stats is not { LeaderChanges: > 0, EntriesSkipped: 0 })
@@ -108,7 +105,7 @@ internal static class AgreementCheck
 
     /// <summary>The hash comes last, since any other difference says more.</summary>
     private static List<(string Name, string Value)> Describe(
-        MemberHost member, Vigil.Server.Node.ClusterNode node, Core.WatchableStore store)
+        MemberHost member, Replica.ClusterNode node, Core.WatchableStore store)
     {
         var hash = store.Hash().Value;
         return

@@ -1,11 +1,7 @@
 using Vigil.Core;
 using Vigil.Model;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Servers;
 
-namespace Vigil.Sim.Harness.Clusters.Invariants;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Finds the coverage points that a history reached.</summary>
 internal static class CoverageFinder

@@ -1,14 +1,9 @@
 using Vigil.Core;
-using Vigil.Server.Node.Machine;
-using Vigil.Sim.Engine.Disk;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Servers;
+using Vigil.Replica;
+using Vigil.Sim.Engine;
 using Vigil.Storage;
 
-namespace Vigil.Sim.Harness.Clusters.Invariants;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Checks what members keep on their disks: their files of values, and the manifest that names them.</summary>
 internal static class DirectoryCheck

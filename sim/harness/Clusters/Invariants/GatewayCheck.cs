@@ -7,11 +7,8 @@ using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Vigil.Server.Hosting.Gateway;
 using Vigil.Server.Mapping;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Servers;
 
-namespace Vigil.Sim.Harness.Clusters.Invariants;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// Passes the messages of a server's calls through the JSON gateway's reader and writer, with Google's formatter and

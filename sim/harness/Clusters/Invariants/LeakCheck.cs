@@ -1,9 +1,7 @@
 using Vigil.Core;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Servers;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Clusters.Invariants;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Checks that no resources are left once every watch has been stopped.</summary>
 internal static class LeakCheck

@@ -1,10 +1,7 @@
-using Vigil.Server.Node.Machine;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Servers;
+using Vigil.Replica;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Clusters.Invariants;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// Compares what clients were promised with the time that each member would give a lease if it led now. So no election

@@ -1,11 +1,9 @@
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Client;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Clusters.Invariants;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// Checks a client while every server refuses connections: it must make all permitted attempts with the configured

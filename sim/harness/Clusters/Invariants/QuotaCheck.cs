@@ -1,11 +1,8 @@
 using Grpc.Core;
 using Vigil.Core;
-using Vigil.Server;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Servers;
+using Vigil.Replica;
 
-namespace Vigil.Sim.Harness.Clusters.Invariants;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// An independent implementation of etcd's admission rules: each response is checked against the alarms and the size
@@ -35,7 +32,7 @@ internal sealed class QuotaCheck(
         }
     }
 
-    /// <summary>See <see cref="Engine.Network.SimServer.OnCalled"/>.</summary>
+    /// <summary>See <see cref="Engine.SimServer.OnCalled"/>.</summary>
     public Action<object>? OnCalled(string method, object request)
     {
         Observe();

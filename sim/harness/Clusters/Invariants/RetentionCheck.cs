@@ -2,10 +2,8 @@ using System.Collections;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Vigil.Server;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Servers;
 
-namespace Vigil.Sim.Harness.Clusters.Invariants;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// Checks that nothing only grows: in an idle server without clients every collection is empty and every

@@ -1,9 +1,8 @@
 using Google.Protobuf;
 using Vigil.Api.Peers;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Clusters.Peers;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Alters one part of a call recorded from a member. The proof must cover every part.</summary>
 internal sealed class HostileAlteration(SimProcess process)

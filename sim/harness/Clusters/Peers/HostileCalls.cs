@@ -2,7 +2,7 @@ using Google.Protobuf;
 using Vigil.Api.Peers;
 using Vigil.Seams;
 
-namespace Vigil.Sim.Harness.Clusters.Peers;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The calls that members send to their leader, sent by a member of another cluster.</summary>
 internal static class HostileCalls

@@ -3,11 +3,10 @@ using Grpc.Core;
 using Vigil.Api.Peers;
 using Vigil.Core;
 using Vigil.Raft;
-using Vigil.Server.Node.Machine;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Replica;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Clusters.Peers;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// Sends plausible messages with no proof, a recorded proof or an invented one. Only a secret distinguishes them from

@@ -3,7 +3,7 @@ using Vigil.Api.Peers;
 using Vigil.Raft;
 using Vigil.Seams;
 
-namespace Vigil.Sim.Harness.Clusters.Peers;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// Raft messages with a single invalid number or combination that no correct member sends in any situation. Derived

@@ -3,14 +3,11 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Api.Peers;
 using Vigil.Raft;
+using Vigil.Replica;
 using Vigil.Seams;
-using Vigil.Server.Node;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Clusters.Servers;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Clusters.Peers;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// An attacker that is not a member and sends messages to a member's peer port that no correct member sends. It only

@@ -1,9 +1,8 @@
 using Vigil.Api.Peers;
 using Vigil.Raft;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Clusters.Peers;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Replays messages between members: late, twice, partially, or to a different member.</summary>
 /// <remarks>

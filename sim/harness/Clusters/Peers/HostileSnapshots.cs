@@ -2,10 +2,10 @@ using Google.Protobuf;
 using Vigil.Api.Peers;
 using Vigil.Core;
 using Vigil.Raft;
+using Vigil.Replica;
 using Vigil.Seams;
-using Vigil.Server.Node.Machine;
 
-namespace Vigil.Sim.Harness.Clusters.Peers;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// Snapshots with a single invalid property: an impossible cluster configuration, an impossible last entry, or a size

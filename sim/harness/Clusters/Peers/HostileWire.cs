@@ -1,9 +1,7 @@
 using Grpc.Core;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Clusters.Servers;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Clusters.Peers;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Sends raw requests to a member's peer port from a process that is not a member.</summary>
 internal sealed class HostileWire(SimCluster cluster, SimNetwork network, SimProcess process)

@@ -1,7 +1,7 @@
 using Vigil.Api.Peers;
 using Vigil.Raft;
 
-namespace Vigil.Sim.Harness.Clusters.Peers;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The public information about a member.</summary>
 /// <param name="Cluster">The cluster ID.</param>

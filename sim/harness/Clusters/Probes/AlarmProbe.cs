@@ -2,7 +2,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
 
-namespace Vigil.Sim.Harness.Clusters.Probes;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// Raises a corruption alarm for a member, checks which requests it still serves, and disarms the alarm.

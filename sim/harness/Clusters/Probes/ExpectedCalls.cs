@@ -1,10 +1,8 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Checks.Oracle;
 
-namespace Vigil.Sim.Harness.Clusters.Probes;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Makes calls to one server and compares the responses with etcd's.</summary>
 /// <param name="server">The server's name, for reports.</param>

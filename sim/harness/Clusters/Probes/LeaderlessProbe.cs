@@ -1,10 +1,8 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Clusters.Servers;
 
-namespace Vigil.Sim.Harness.Clusters.Probes;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// Calls a member that has lost contact with the others: clients that require a leader must get an error immediately,

@@ -1,10 +1,8 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Checks.Oracle;
 
-namespace Vigil.Sim.Harness.Clusters.Probes;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// Sends a member a request that exceeds its quota: it must refuse, and every member must learn of the alarm.

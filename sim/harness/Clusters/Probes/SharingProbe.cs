@@ -1,11 +1,8 @@
 using Vigil.Client;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Clients;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Engine;
 using KeyRange = Vigil.Model.KeyRange;
 
-namespace Vigil.Sim.Harness.Clusters.Probes;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// Checks that a client that merges watches has a single watch at the server if one of two covers the other, and two

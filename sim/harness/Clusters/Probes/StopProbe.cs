@@ -1,9 +1,8 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
-using Vigil.Sim.Harness.Clusters.Servers;
 
-namespace Vigil.Sim.Harness.Clusters.Probes;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Stops a member gracefully while it is being watched: the watch must be told why it ends.</summary>
 internal sealed class StopProbe(CallInvoker server, ExpectedCalls calls)

@@ -1,6 +1,6 @@
 using Vigil.Api;
 
-namespace Vigil.Sim.Harness.Clusters.Probes;
+namespace Vigil.Sim.Harness;
 
 /// <summary>A rule about operations holds wherever they stand in a transaction.</summary>
 internal static class TxnPositions

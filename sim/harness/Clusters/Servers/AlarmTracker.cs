@@ -1,7 +1,6 @@
-using Vigil.Sim.Harness.Checks.Oracle;
 using Alarm = (Vigil.Api.AlarmType Type, ulong Member);
 
-namespace Vigil.Sim.Harness.Clusters.Servers;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The alarms of an execution in log order, with the possible causes for raising and disarming each.</summary>
 /// <remarks>

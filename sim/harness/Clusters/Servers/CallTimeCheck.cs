@@ -1,7 +1,6 @@
-using Vigil.Server.Memory;
-using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Replica;
 
-namespace Vigil.Sim.Harness.Clusters.Servers;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Checks that one process of a member responds to every call in time.</summary>
 /// <param name="name">The member's name.</param>

@@ -1,16 +1,11 @@
 using System.Runtime.CompilerServices;
 using Vigil.Core;
+using Vigil.Replica;
 using Vigil.Server;
-using Vigil.Server.Memory;
-using Vigil.Server.Node;
-using Vigil.Server.Node.Proofs;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Engine;
 using Vigil.Storage;
 
-namespace Vigil.Sim.Harness.Clusters.Servers;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The configuration shared by all servers of a <see cref="SimCluster"/>.</summary>
 /// <param name="World">The number of members, and their machines.</param>

@@ -1,10 +1,9 @@
 using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Vigil.Api.Peers;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Clusters.Servers;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// Checks how often a member connects to another one. It must back off when the connection fails, or a member that is

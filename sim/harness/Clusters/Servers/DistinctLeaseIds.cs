@@ -1,6 +1,6 @@
 using Vigil.Seams;
 
-namespace Vigil.Sim.Harness.Clusters.Servers;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Makes the IDs of leases that the members of a cluster draw differ, even by equal choices.</summary>
 /// <remarks>

@@ -1,7 +1,6 @@
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks.History;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Clusters.Servers;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Tells the story of an execution when a server releases the buffers of watchers to free memory.</summary>
 internal sealed class EvictionNotes(SimCluster servers, HistoryRecorder history)

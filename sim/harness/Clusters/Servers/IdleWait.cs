@@ -1,7 +1,6 @@
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Clusters.Servers;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Waits until a cluster has no requested work left and only ticks.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Clusters.Servers;
+namespace Vigil.Sim.Harness;
 
 /// <summary>A machine's properties without faults.</summary>
 /// <param name="Drift">How fast its clock runs, in parts per thousand above real time.</param>

@@ -1,10 +1,9 @@
 using Grpc.Core;
 using Grpc.Core.Interceptors;
-using Vigil.Server.Node.Peers;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Replica;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Clusters.Servers;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Connects a simulated member to others by the host in their peer URL, which is the process name.</summary>
 /// <param name="network">The network that connects the members.</param>

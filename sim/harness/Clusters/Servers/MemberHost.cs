@@ -1,25 +1,13 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Vigil.Core;
+using Vigil.Replica;
 using Vigil.Server;
-using Vigil.Server.Auth;
 using Vigil.Server.Hosting;
 using Vigil.Server.Mapping;
-using Vigil.Server.Memory;
-using Vigil.Server.Node;
-using Vigil.Server.Node.Machine;
-using Vigil.Server.Node.Members;
-using Vigil.Server.Node.Peers;
-using Vigil.Server.Node.Proofs;
-using Vigil.Server.Starting;
-using Vigil.Sim.Engine.Disk;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Invariants;
+using Vigil.Sim.Engine;
 using Vigil.Storage;
 
-namespace Vigil.Sim.Harness.Clusters.Servers;
+namespace Vigil.Sim.Harness;
 
 /// <summary>One member of a cluster: a server with consensus and a disk.</summary>
 internal sealed class MemberHost : ServerHost

@@ -1,10 +1,8 @@
 using Vigil.Api.Peers;
 using Vigil.Raft;
-using Vigil.Server.Node;
-using Vigil.Server.Node.Machine;
-using Vigil.Sim.Harness.Checks;
+using Vigil.Replica;
 
-namespace Vigil.Sim.Harness.Clusters.Servers;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Tells the story of an execution what a member does besides serving requests.</summary>
 /// <param name="id">The ID of the member.</param>

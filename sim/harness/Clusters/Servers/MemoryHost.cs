@@ -1,11 +1,9 @@
 using Vigil.Core;
+using Vigil.Replica;
 using Vigil.Server;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Clusters.Invariants;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Clusters.Servers;
+namespace Vigil.Sim.Harness;
 
 /// <summary>A single in-memory server: the production services and store, without consensus or a disk.</summary>
 /// <remarks>

@@ -1,8 +1,7 @@
 using Grpc.Core;
-using Vigil.Server.Memory;
-using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Replica;
 
-namespace Vigil.Sim.Harness.Clusters.Servers;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Reserves memory for each request of a client, as a host does before it reads the body.</summary>
 /// <remarks>Also checks the size of the admitted requests, independently of the account.</remarks>

@@ -1,6 +1,6 @@
-using Vigil.Server.Memory;
+using Vigil.Replica;
 
-namespace Vigil.Sim.Harness.Clusters.Servers;
+namespace Vigil.Sim.Harness;
 
 /// <summary>A heap that is either full, or holds an idle member and the memory that calls have reserved.</summary>
 internal sealed class ModeledHeap(long heapBytes, bool isFull) : IHeap

@@ -1,9 +1,6 @@
 using Vigil.Core;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Workloads;
 
-namespace Vigil.Sim.Harness.Clusters.Servers;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// A member's compaction policy whose decisions are recorded in the history as calls with unknown outcomes. Checks

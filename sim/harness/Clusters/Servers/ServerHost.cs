@@ -1,8 +1,9 @@
 using Vigil.Core;
+using Vigil.Replica;
 using Vigil.Server;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Clusters.Servers;
+namespace Vigil.Sim.Harness;
 
 /// <summary>One server of a <see cref="SimCluster"/>: its machine, which survives restarts, and its process.</summary>
 internal abstract class ServerHost(string name, ServerIdentity identity, SimProcess process)

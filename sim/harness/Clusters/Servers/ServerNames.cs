@@ -1,7 +1,6 @@
 using System.Globalization;
-using Vigil.Sim.Harness.Workloads;
 
-namespace Vigil.Sim.Harness.Clusters.Servers;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The names of server processes, which distinguish them from clients.</summary>
 internal static class ServerNames

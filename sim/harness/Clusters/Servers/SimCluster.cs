@@ -1,13 +1,10 @@
 using Vigil.Core;
+using Vigil.Replica;
 using Vigil.Server;
-using Vigil.Server.Node.Members;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Clusters.Servers;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The servers of an execution: a single in-memory server, or any number of members.</summary>
 internal sealed class SimCluster

@@ -1,6 +1,6 @@
 using Vigil.Core;
 
-namespace Vigil.Sim.Harness.Clusters.Servers;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Adds up the counters of stores.</summary>
 internal static class StoreStatsSum

@@ -1,7 +1,6 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Disk;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Clusters.Servers;
+namespace Vigil.Sim.Harness;
 
 /// <summary>A flipped bit in a value file of a member. At most one file is damaged at a time.</summary>
 /// <param name="member">The member.</param>

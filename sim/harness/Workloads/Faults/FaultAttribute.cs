@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Workloads.Faults;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Where a kind of fault applies.</summary>
 internal enum FaultScope

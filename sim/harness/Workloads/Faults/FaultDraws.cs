@@ -1,6 +1,6 @@
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Workloads.Faults;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Draws the faults that some <see cref="FaultOptions"/> allow.</summary>
 internal static class FaultDraws

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Workloads.Faults;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The kinds of faults.</summary>
 /// <remarks>

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace Vigil.Sim.Harness.Workloads.Faults;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Stores a fault's kind by name.</summary>
 /// <remarks>Stored schedules can name the fault <c>Downgrade</c>, of which only the stop is left.</remarks>

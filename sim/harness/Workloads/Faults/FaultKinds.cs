@@ -1,7 +1,7 @@
 using System.Reflection;
 using Vigil.Seams;
 
-namespace Vigil.Sim.Harness.Workloads.Faults;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Reads the <see cref="FaultAttribute"/> of each kind of fault.</summary>
 internal static class FaultKinds

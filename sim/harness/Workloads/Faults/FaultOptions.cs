@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Workloads.Faults;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The faults that may occur in drawn workloads.</summary>
 internal sealed record FaultOptions

@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace Vigil.Sim.Harness.Workloads.Faults;
+namespace Vigil.Sim.Harness;
 
 /// <summary>A place in an execution: a step of a task, a stream or a timer.</summary>
 /// <param name="Work">The kind of work: a hash of the name with which it was started, from 0 to 62.</param>

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Workloads.Faults;
+namespace Vigil.Sim.Harness;
 
 /// <summary>How a healed cluster loses one member, while the others must continue to serve.</summary>
 internal enum MemberLoss

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Workloads.Faults;
+namespace Vigil.Sim.Harness;
 
 /// <summary>A membership change that an operator requests at the wrong time: while a member is lost.</summary>
 internal enum OperatorMistake

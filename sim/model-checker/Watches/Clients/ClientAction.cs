@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.ModelChecking.Watches.Clients;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>The actions of a client, its consumers, the network and the members.</summary>
 internal enum ClientActionKind : byte

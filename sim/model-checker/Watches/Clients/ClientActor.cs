@@ -2,11 +2,10 @@ using Google.Protobuf;
 using Vigil.Api;
 using Vigil.Client;
 using Vigil.Seams;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Clients;
-using static Vigil.Sim.Harness.ModelChecking.StateViolation;
+using Vigil.Sim.Harness;
+using static Vigil.Sim.ModelChecker.StateViolation;
 
-namespace Vigil.Sim.Harness.ModelChecking.Watches.Clients;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>What the rest of the system can see of the client.</summary>
 /// <param name="Calls">The open calls.</param>

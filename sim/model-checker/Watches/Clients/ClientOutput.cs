@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.ModelChecking.Watches.Clients;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>The effects that an input of the client can have.</summary>
 internal enum ClientOutputKind : byte

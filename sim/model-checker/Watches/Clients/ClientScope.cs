@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.ModelChecking.Watches.Clients;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>The bounds of a search of the real client, watch service and store, with connections that break.</summary>
 /// <inheritdoc cref="WatchScope"/>

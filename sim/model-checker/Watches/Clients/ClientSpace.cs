@@ -1,9 +1,8 @@
-using Vigil.Sim.Harness.ModelChecking.Hashing;
-using static Vigil.Sim.Harness.ModelChecking.Watches.Clients.ClientActionKind;
-using static Vigil.Sim.Harness.ModelChecking.Watches.Clients.MemberRole;
-using static Vigil.Sim.Harness.ModelChecking.Watches.Clients.MessageTable;
+using static Vigil.Sim.ModelChecker.ClientActionKind;
+using static Vigil.Sim.ModelChecker.MemberRole;
+using static Vigil.Sim.ModelChecker.MessageTable;
 
-namespace Vigil.Sim.Harness.ModelChecking.Watches.Clients;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>The states of a client, one or two members, and the calls between them.</summary>
 /// <remarks>

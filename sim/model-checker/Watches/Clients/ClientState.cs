@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
-namespace Vigil.Sim.Harness.ModelChecking.Watches.Clients;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>A state of a client, its members and the calls between them. It is hashed as plain memory.</summary>
 [StructLayout(LayoutKind.Sequential, Pack = 1)]

@@ -1,8 +1,8 @@
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Testing;
-using static Vigil.Sim.Harness.ModelChecking.Watches.Clients.ClientActionKind;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
+using static Vigil.Sim.ModelChecker.ClientActionKind;
 
-namespace Vigil.Sim.Harness.ModelChecking.Watches.Clients;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>Describes the actions of a client and its members in a trace.</summary>
 internal sealed class ClientTrace(StateTrace trace, ClientScope scope, MessageTable messages)

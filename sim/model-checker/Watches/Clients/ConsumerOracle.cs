@@ -1,9 +1,8 @@
 using Vigil.Model;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Clients;
-using static Vigil.Sim.Harness.ModelChecking.StateViolation;
+using Vigil.Sim.Harness;
+using static Vigil.Sim.ModelChecker.StateViolation;
 
-namespace Vigil.Sim.Harness.ModelChecking.Watches.Clients;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>Checks everything that a consumer receives against the reference model.</summary>
 internal sealed class ConsumerOracle(ClientScope scope, MessageTable messages)

@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Vigil.Seams;
 
-namespace Vigil.Sim.Harness.ModelChecking.Watches.Clients;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>The receiving end of a call. A read completes when an action delivers a message.</summary>
 internal sealed class Inbox<T> : IAsyncStreamReader<T>

@@ -1,12 +1,11 @@
 using Vigil.Api;
+using Vigil.Replica;
 using Vigil.Seams;
 using Vigil.Server;
-using Vigil.Server.Auth;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Invariants;
-using static Vigil.Sim.Harness.ModelChecking.StateViolation;
+using Vigil.Sim.Harness;
+using static Vigil.Sim.ModelChecker.StateViolation;
 
-namespace Vigil.Sim.Harness.ModelChecking.Watches.Clients;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>What the rest of the system can see of a member.</summary>
 /// <param name="Store">The writes and the compactions that the member has applied.</param>
@@ -40,7 +39,7 @@ internal sealed class MemberActor : Actor<ClientAction, int, MemberView>
         {
             EncodesResponses = true,
         };
-        var replica = new Replica(
+        var replica = new ReplicaAssembly(
             seams, Identity, _store.Real, Limits, compaction: null, log: null, CallerOptions.Default);
         _member = replica.Member;
         _store.EndStep();

@@ -1,7 +1,6 @@
 using Google.Protobuf;
-using Vigil.Sim.Harness.ModelChecking.Hashing;
 
-namespace Vigil.Sim.Harness.ModelChecking.Watches.Clients;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>Numbers the distinct messages and message queues of a search, so that a state stays small.</summary>
 internal sealed class MessageTable : IConstant

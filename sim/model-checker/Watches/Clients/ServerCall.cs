@@ -3,7 +3,7 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Seams;
 
-namespace Vigil.Sim.Harness.ModelChecking.Watches.Clients;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>The transport of a call at a member. A flush completes when the search runs the sender again.</summary>
 /// <param name="flushBytes">See <see cref="ClientScope.FlushBytes"/>.</param>

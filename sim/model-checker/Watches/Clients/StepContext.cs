@@ -1,7 +1,6 @@
 using Vigil.Seams;
-using Vigil.Sim.Harness.ModelChecking.Hashing;
 
-namespace Vigil.Sim.Harness.ModelChecking.Watches.Clients;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>Keeps the continuations of async code until an action runs them. They are part of the state.</summary>
 internal sealed class StepContext : SynchronizationContext, IControlledContext, ISpawner

@@ -1,6 +1,6 @@
 using Vigil.Seams;
 
-namespace Vigil.Sim.Harness.ModelChecking.Watches.Clients;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>A clock on which any pending timer can fire next. Time would make almost all states differ.</summary>
 internal sealed class TimelessClock : TimeProvider

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.ModelChecking.Watches.Streams;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>The calls that the users of a store and its stream can make.</summary>
 internal enum StreamActionKind : byte

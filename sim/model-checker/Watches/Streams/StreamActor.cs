@@ -1,12 +1,10 @@
 using Vigil.Core;
 using Vigil.Model;
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Clients;
-using Vigil.Sim.Harness.Clusters.Invariants;
+using Vigil.Sim.Harness;
 using static Vigil.Model.WatchResponse;
-using static Vigil.Sim.Harness.ModelChecking.StateViolation;
+using static Vigil.Sim.ModelChecker.StateViolation;
 
-namespace Vigil.Sim.Harness.ModelChecking.Watches.Streams;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>Something that the reader has observed.</summary>
 internal readonly record struct StreamOutput(Situations Situation, string Text);

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.ModelChecking.Watches.Streams;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>The bounds of a search of the real store, with one stream that has several watches.</summary>
 /// <inheritdoc cref="WatchScope"/>

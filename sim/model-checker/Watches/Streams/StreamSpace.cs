@@ -1,8 +1,7 @@
-using Vigil.Sim.Harness.ModelChecking.Hashing;
-using Vigil.Sim.Testing;
-using static Vigil.Sim.Harness.ModelChecking.Watches.Streams.StreamActionKind;
+using Vigil.Sim.Engine;
+using static Vigil.Sim.ModelChecker.StreamActionKind;
 
-namespace Vigil.Sim.Harness.ModelChecking.Watches.Streams;
+namespace Vigil.Sim.ModelChecker;
 
 /// <summary>The states of a store with one stream. A state is the number of a state of the only component.</summary>
 internal sealed class StreamSpace : StateSpace<int, StreamAction>

@@ -2,7 +2,7 @@ using System.Text;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 
-namespace Vigil.Sim.Mutation.Bugs;
+namespace Vigil.Sim.Mutants;
 
 /// <summary>Compiles the sources with all deliberate bugs, each behind the switch.</summary>
 /// <remarks>A patch that does not apply or compile is left out, so that it never fails a build.</remarks>

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Vigil.Sim.Mutation.Bugs;
+namespace Vigil.Sim.Mutants;
 
 /// <summary>A deliberate bug: a patch in the unified format, below a header that the harness reads.</summary>
 /// <param name="Name">The name of the patch's file, by which the bug is switched on.</param>

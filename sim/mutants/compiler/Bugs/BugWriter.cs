@@ -2,7 +2,7 @@ using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
-namespace Vigil.Sim.Mutation.Bugs;
+namespace Vigil.Sim.Mutants;
 
 /// <summary>
 /// Writes one file that contains the original and all of its patched versions: in each member that a patch changes,

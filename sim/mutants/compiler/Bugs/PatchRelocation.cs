@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Mutation.Bugs;
+namespace Vigil.Sim.Mutants;
 
 /// <summary>Follows the lines of a patch after their context, their indentation or their file has changed.</summary>
 internal static class PatchRelocation

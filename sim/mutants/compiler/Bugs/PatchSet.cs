@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Mutation.Bugs;
+namespace Vigil.Sim.Mutants;
 
 /// <summary>The patches of a repository, sorted into usable and stale patches.</summary>
 internal sealed class PatchSet

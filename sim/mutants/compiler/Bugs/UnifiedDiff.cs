@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 
-namespace Vigil.Sim.Mutation.Bugs;
+namespace Vigil.Sim.Mutants;
 
 /// <summary>Replaces consecutive lines of a file.</summary>
 /// <param name="Start">The index of the first replaced line.</param>

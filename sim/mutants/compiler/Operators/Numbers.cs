@@ -2,7 +2,7 @@ using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
-namespace Vigil.Sim.Mutation.Operators;
+namespace Vigil.Sim.Mutants;
 
 /// <summary>Mutates arithmetic: replaces operators and adds or subtracts one.</summary>
 internal sealed class Numbers : IMutationOperator

@@ -2,7 +2,7 @@ using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
-namespace Vigil.Sim.Mutation.Operators;
+namespace Vigil.Sim.Mutants;
 
 /// <summary>Mutates comparisons: shifts the boundary or negates the result.</summary>
 internal sealed class Relations : IMutationOperator

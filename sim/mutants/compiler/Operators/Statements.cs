@@ -2,7 +2,7 @@ using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
-namespace Vigil.Sim.Mutation.Operators;
+namespace Vigil.Sim.Mutants;
 
 /// <summary>Mutates statements: removes calls, assignments and jumps, and removes the waiting from awaits.</summary>
 internal sealed class Statements : IMutationOperator

@@ -2,7 +2,7 @@ using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
-namespace Vigil.Sim.Mutation.Operators;
+namespace Vigil.Sim.Mutants;
 
 /// <summary>Helpers shared by several operators.</summary>
 internal static class Syntax

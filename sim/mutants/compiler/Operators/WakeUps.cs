@@ -1,7 +1,7 @@
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
-namespace Vigil.Sim.Mutation.Operators;
+namespace Vigil.Sim.Mutants;
 
 /// <summary>Removes a statement that wakes a waiting task.</summary>
 internal sealed class WakeUps : IMutationOperator

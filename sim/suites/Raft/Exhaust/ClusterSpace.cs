@@ -1,9 +1,8 @@
 using Vigil.Raft;
-using Vigil.Sim.Harness.ModelChecking;
-using Vigil.Sim.Harness.ModelChecking.Hashing;
-using Vigil.Sim.Testing;
+using Vigil.Sim.Engine;
+using Vigil.Sim.ModelChecker;
 
-namespace Vigil.Sim.Harness.Suites.Raft.Exhaust;
+namespace Vigil.Sim.Suites;
 
 /// <summary>The states of a small cluster of real Raft nodes. Each script has its own initial state.</summary>
 /// <remarks>Every event of a script happens as long as it is enabled, so all actions are fair.</remarks>

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Suites.Raft.Exhaust;
+namespace Vigil.Sim.Suites;
 
 /// <summary>The state of a small cluster, encoded as numbers. States share their arrays, which never change.</summary>
 /// <param name="Script">The index of the script in its scope.</param>

@@ -1,7 +1,7 @@
 using Vigil.Raft;
-using Vigil.Sim.Harness.ModelChecking;
+using Vigil.Sim.ModelChecker;
 
-namespace Vigil.Sim.Harness.Suites.Raft.Exhaust;
+namespace Vigil.Sim.Suites;
 
 /// <summary>An input of a machine.</summary>
 /// <param name="Event">The event.</param>

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Suites.Raft.Exhaust;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Raft's laws, expressed as actions that no two machines may both have taken. Pure functions.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using Vigil.Raft;
 
-namespace Vigil.Sim.Harness.Suites.Raft.Exhaust;
+namespace Vigil.Sim.Suites;
 
 /// <summary>The actions of one machine across all restarts, as far as Raft's laws depend on them.</summary>
 /// <remarks>

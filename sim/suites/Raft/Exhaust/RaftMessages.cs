@@ -1,8 +1,7 @@
 using Vigil.Raft;
-using Vigil.Sim.Harness.ModelChecking;
-using Vigil.Sim.Harness.ModelChecking.Hashing;
+using Vigil.Sim.ModelChecker;
 
-namespace Vigil.Sim.Harness.Suites.Raft.Exhaust;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Numbers the distinct messages of a search, and orders the messages in flight.</summary>
 /// <param name="overtakes">See <see cref="SmallScope.Overtakes"/>.</param>

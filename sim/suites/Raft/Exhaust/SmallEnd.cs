@@ -1,6 +1,6 @@
 using Vigil.Raft;
 
-namespace Vigil.Sim.Harness.Suites.Raft.Exhaust;
+namespace Vigil.Sim.Suites;
 
 /// <summary>Checks the final state of an execution of a small scope.</summary>
 internal static class SmallEnd

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Vigil.Sim.Harness.Suites.Raft.Exhaust;
+namespace Vigil.Sim.Suites;
 
 /// <summary>The external events of a small cluster, and the arrival of messages.</summary>
 internal enum SmallKind : byte

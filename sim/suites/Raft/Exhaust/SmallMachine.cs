@@ -1,9 +1,9 @@
 using System.Buffers.Binary;
 using Vigil.Raft;
 using Vigil.Seams;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Suites.Raft.Exhaust;
+namespace Vigil.Sim.Suites;
 
 /// <summary>One machine of a small cluster: a disk that survives crashes, the real node, and an application.</summary>
 /// <remarks>

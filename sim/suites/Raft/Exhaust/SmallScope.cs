@@ -1,7 +1,7 @@
 using Vigil.Raft;
-using Vigil.Sim.Harness.ModelChecking;
+using Vigil.Sim.ModelChecker;
 
-namespace Vigil.Sim.Harness.Suites.Raft.Exhaust;
+namespace Vigil.Sim.Suites;
 
 /// <summary>A scenario with few Raft nodes, so small that all of its interleavings can be explored.</summary>
 /// <param name="Name">Its name.</param>

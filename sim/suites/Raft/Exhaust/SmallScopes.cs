@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Suites.Raft.Exhaust;
+namespace Vigil.Sim.Suites;
 
 /// <summary>The small scopes of Raft.</summary>
 /// <remarks>

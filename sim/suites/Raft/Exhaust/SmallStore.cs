@@ -1,9 +1,9 @@
 using Vigil.Core;
 using Vigil.Raft;
+using Vigil.Replica;
 using Vigil.Seams;
-using Vigil.Server.Node.Machine;
 
-namespace Vigil.Sim.Harness.Suites.Raft.Exhaust;
+namespace Vigil.Sim.Suites;
 
 /// <summary>The real store of a machine, and a client that watches it.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Mutation.Etcd;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>A bug of etcd that can't be reproduced here, because the component that caused it does not exist.</summary>
 /// <param name="Key">The issue number.</param>

@@ -1,6 +1,6 @@
-using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Mutation.Etcd;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>A bug that etcd or one of its clients had, and the mutant that reproduces its mechanism here.</summary>
 /// <param name="Key">The name on the command line: the issue number, or a word if there is none.</param>

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Mutation.Etcd;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>The deliberate bugs that reproduce a bug of etcd.</summary>
 internal static class KnownEtcdBugs

@@ -1,7 +1,6 @@
-using Vigil.Sim.Harness.Workloads;
-using Vigil.Sim.Harness.Workloads.Faults;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Mutation.Etcd;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>Describes a search scope by its differences from the default.</summary>
 internal static class ScopeWords

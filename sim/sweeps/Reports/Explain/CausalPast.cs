@@ -1,8 +1,7 @@
-using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters;
-using Vigil.Sim.Testing.Explain;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Reports.Explain;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>
 /// Determines what a violation could depend on: everything that happened before it on its process, or before a

@@ -1,7 +1,7 @@
 using Vigil.Model;
-using Vigil.Sim.Harness.Checks.History;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Reports.Explain;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>The revision that the response to a put claims to have created.</summary>
 /// <param name="Revision">The revision.</param>

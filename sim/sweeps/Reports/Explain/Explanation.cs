@@ -1,13 +1,9 @@
 using Vigil.Model;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Clusters;
-using Vigil.Sim.Harness.Clusters.Servers;
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Testing;
-using Vigil.Sim.Testing.Explain;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Suites;
 
-namespace Vigil.Sim.Harness.Reports.Explain;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>
 /// Prepares an execution for a page: what happened, what should have happened, and what caused the difference.

@@ -1,8 +1,7 @@
 using Vigil.Model;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Reports.Explain;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>The keys that occur in an execution, used to write ranges as lists of keys.</summary>
 internal sealed class KeySpace

@@ -3,11 +3,10 @@ using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api.Peers;
 using Vigil.Model;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Harness.Clusters.Clients;
-using Vigil.Sim.Harness.Clusters.Peers;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Reports.Explain;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>Describes the content of a message.</summary>
 /// <param name="Text">The description.</param>

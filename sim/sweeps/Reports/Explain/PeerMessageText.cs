@@ -2,7 +2,7 @@ using System.Globalization;
 using Vigil.Api.Peers;
 using Vigil.Raft;
 
-namespace Vigil.Sim.Harness.Reports.Explain;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>Describes the messages between members of a cluster.</summary>
 internal static class PeerMessageText

@@ -1,6 +1,6 @@
-using Vigil.Sim.Testing.Explain;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Reports.Explain;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>The parts of a page that show the store's revisions and content, and what watches delivered.</summary>
 /// <param name="IsCertified">True when an order of writes was found that explains every response.</param>

@@ -1,10 +1,7 @@
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Clusters;
-using Vigil.Sim.Harness.Clusters.Servers;
-using Vigil.Sim.Testing.Explain;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Reports.Explain;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>Merges everything that happened on all processes of an execution into one order.</summary>
 internal sealed class Timeline

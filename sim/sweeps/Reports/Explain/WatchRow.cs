@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Reports.Explain;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>One watch compared with the order of writes: the expected and the delivered events.</summary>
 /// <param name="Id">The ID of the watch.</param>

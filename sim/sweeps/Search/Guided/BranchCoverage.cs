@@ -1,7 +1,7 @@
-using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Suites;
 
-namespace Vigil.Sim.Harness.Search.Guided;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>An input that reached something new.</summary>
 /// <param name="Input">The input.</param>

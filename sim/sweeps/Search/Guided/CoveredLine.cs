@@ -1,6 +1,6 @@
-using Vigil.Sim.Harness.Instrumentation;
+using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.Harness.Search.Guided;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>A line of <c>impl</c> at which a statement begins.</summary>
 /// <param name="File">The path of its file in the repository.</param>

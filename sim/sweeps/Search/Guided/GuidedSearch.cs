@@ -1,10 +1,8 @@
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Harness.Workloads.Faults;
-using Vigil.Sim.Strategies;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Suites;
 
-namespace Vigil.Sim.Harness.Search.Guided;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>Searches all suites, and varies the inputs that reached the rarest branches of <c>impl</c>.</summary>
 /// <remarks>

@@ -1,10 +1,8 @@
 using Vigil.Seams;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Schedules;
-using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Strategies;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Suites;
 
-namespace Vigil.Sim.Harness.Search.Guided;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>The result of a guided search.</summary>
 /// <param name="Executions">The number of executions of each suite.</param>

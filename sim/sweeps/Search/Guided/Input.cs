@@ -1,9 +1,8 @@
 using System.Globalization;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Suites;
 
-namespace Vigil.Sim.Harness.Search.Guided;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>Other answers for some consecutive choices of one site.</summary>
 /// <param name="Site">The site; with a dot at its end, all sites that begin with it; or <see cref="Some"/>.</param>

@@ -1,11 +1,9 @@
 using Vigil.Seams;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Suites;
 
-namespace Vigil.Sim.Harness.Search.Guided;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>Makes the choices of an input, and notes what the search needs to vary it.</summary>
 internal sealed class InputChooser(Input input) : IChooser

@@ -1,6 +1,6 @@
-using Vigil.Sim.Strategies.Estimates;
+using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.Harness.Search.Sweeps;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>The estimates of whether a search can stop, as stored in a merged sweep's file.</summary>
 internal sealed record CoverageEstimates(

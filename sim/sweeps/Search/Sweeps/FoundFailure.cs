@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Search.Sweeps;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>A saved execution that broke a law.</summary>
 /// <param name="Seed">Its seed.</param>

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Vigil.Sim.Harness.Search.Sweeps;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>One of the n parts of a sweep.</summary>
 /// <param name="Index">The number of the part, from 1.</param>

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Search.Sweeps;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>The progress and results of a shard.</summary>
 /// <param name="Plan">The plan of the sweep.</param>

@@ -1,8 +1,7 @@
-using Vigil.Sim.Engine.Determinism;
-using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Suites;
 
-namespace Vigil.Sim.Harness.Search.Sweeps;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>Runs the executions of a shard in order, and stops at no violation except a runaway.</summary>
 /// <remarks>

@@ -1,10 +1,9 @@
 using System.Globalization;
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Strategies;
-using Vigil.Sim.Strategies.Estimates;
 
-namespace Vigil.Sim.Harness.Search.Sweeps;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>
 /// The file format of sweep results. It only contains names and text, so that it stays readable when types change.

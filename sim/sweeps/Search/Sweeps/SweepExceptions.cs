@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Search.Sweeps;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>A file is not a sweep file that this build can read. The message says why.</summary>
 internal sealed class SweepFormatException(string message) : Exception(message);

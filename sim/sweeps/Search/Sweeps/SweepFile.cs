@@ -2,7 +2,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace Vigil.Sim.Harness.Search.Sweeps;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>
 /// Serializes the results of a shard or a sweep as JSON. Equal results give byte-for-byte equal files.

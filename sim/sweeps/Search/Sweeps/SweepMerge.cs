@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Vigil.Sim.Harness.Search.Sweeps;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>Merges the parts of a sweep into the results that a single run over all seeds would have.</summary>
 /// <param name="isPartialAllowed">True to merge the available parts even if some are missing or incomplete.</param>

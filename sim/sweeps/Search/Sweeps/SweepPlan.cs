@@ -1,9 +1,9 @@
 using System.Globalization;
-using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Suites;
 
-namespace Vigil.Sim.Harness.Search.Sweeps;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>The parameters of a sweep, which all of its parts share.</summary>
 /// <param name="FirstSeed">The seed of the first execution; each further one adds 1.</param>

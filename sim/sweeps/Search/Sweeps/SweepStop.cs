@@ -1,7 +1,7 @@
+using Vigil.Sim.Engine;
 using Vigil.Sim.Strategies;
-using Vigil.Sim.Strategies.Estimates;
 
-namespace Vigil.Sim.Harness.Search.Sweeps;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>Estimates of whether a sweep can stop.</summary>
 /// <param name="Behaviours">The estimate for executions classified by their happens-before order.</param>

@@ -1,10 +1,9 @@
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Clusters;
-using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Strategies;
-using Vigil.Sim.Strategies.Estimates;
+using Vigil.Sim.Suites;
 
-namespace Vigil.Sim.Harness.Search.Sweeps;
+namespace Vigil.Sim.Sweeps;
 
 /// <summary>The results of a sweep or a part. Adjacent parts can be added up in the order of their seeds.</summary>
 internal sealed class SweepTotals

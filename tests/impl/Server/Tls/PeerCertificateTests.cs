@@ -2,7 +2,7 @@ using Grpc.Core;
 using Vigil.Client;
 using Vigil.Client.Hosting;
 using Vigil.Server.Hosting;
-using Vigil.Sim.Audit.Servers;
+using Vigil.Sim.Audit;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -4,7 +4,7 @@ using Vigil.Client;
 using Vigil.Client.Hosting;
 using Vigil.Server;
 using Vigil.Server.Hosting;
-using Vigil.Sim.Audit.Servers;
+using Vigil.Sim.Audit;
 using Vigil.Tests.Support;
 using Xunit;
 using static Vigil.Tests.Impl.Server.Ui.UiSteps;

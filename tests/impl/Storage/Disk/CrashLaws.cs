@@ -6,7 +6,7 @@ using Vigil.Client.Hosting;
 using Vigil.Seams;
 using Vigil.Seams.Hosting;
 using Vigil.Server.Hosting;
-using Vigil.Sim.Cli.Sweeps;
+using Vigil.Sim.Cli;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Storage.Disk;

@@ -1,7 +1,6 @@
 using System.Reflection;
 using Vigil.Seams;
-using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Disk;
+using Vigil.Sim.Engine;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -1,4 +1,4 @@
-using Vigil.Sim.Engine.Disk;
+using Vigil.Sim.Engine;
 
 namespace Vigil.Tests.Impl.Storage.Disk;
 

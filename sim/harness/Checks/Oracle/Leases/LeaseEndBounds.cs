@@ -1,7 +1,6 @@
 using Vigil.Model;
-using Vigil.Sim.Harness.Checks.History;
 
-namespace Vigil.Sim.Harness.Checks.Oracle;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// Upper bounds on the revisions at which leases ended: an ID that is granted again must have been free by then.

@@ -1,7 +1,6 @@
 using Vigil.Model;
-using Vigil.Sim.Harness.Checks.History;
 
-namespace Vigil.Sim.Harness.Checks.Oracle;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// Checks leases whose ID was granted more than once: something must have ended each grant before the next one.

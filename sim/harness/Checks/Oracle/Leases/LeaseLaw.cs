@@ -1,7 +1,6 @@
 using Vigil.Model;
-using Vigil.Sim.Harness.Checks.History;
 
-namespace Vigil.Sim.Harness.Checks.Oracle;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// Checks the existence of leases, which the order of writes does not determine: refusals, granted TTLs, and the keys

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Harness.Checks.Oracle;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The lease guarantee that is not checked, to find out whether exactly that one was broken.</summary>
 internal enum LeaseLeniency

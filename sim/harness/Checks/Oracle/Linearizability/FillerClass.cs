@@ -1,6 +1,6 @@
 using Vigil.Model;
 
-namespace Vigil.Sim.Harness.Checks.Oracle;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// A class of unknown writes that can't be distinguished, so that only the first unused one needs to be tried.

@@ -1,6 +1,6 @@
 using Vigil.Model;
 
-namespace Vigil.Sim.Harness.Checks.Oracle;
+namespace Vigil.Sim.Harness;
 
 /// <summary>An index of the unknown writes by their possible effects, in classes of indistinguishable ones.</summary>
 /// <param name="components">The components of the keys of all unknown writes.</param>

@@ -1,6 +1,6 @@
 using Vigil.Model;
 
-namespace Vigil.Sim.Harness.Checks.Oracle;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// What the responses reveal about one key: the revisions between which it did not change, where it was absent, and

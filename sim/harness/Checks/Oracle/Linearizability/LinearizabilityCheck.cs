@@ -1,6 +1,4 @@
-using Vigil.Sim.Harness.Checks.History;
-
-namespace Vigil.Sim.Harness.Checks.Oracle;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// Decides whether the history is linearizable: whether some order of the operations explains all responses, with

@@ -1,6 +1,6 @@
 using Vigil.Model;
 
-namespace Vigil.Sim.Harness.Checks.Oracle;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The reason why a run failed. The message is only formatted if the search ends with it.</summary>
 internal sealed class ModelRunFailure

@@ -1,6 +1,4 @@
-using Vigil.Sim.Harness.Checks.History;
-
-namespace Vigil.Sim.Harness.Checks.Oracle;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The operations that created no revision, grouped by the revision they observed.</summary>
 internal sealed class ReadsByRevision

@@ -1,6 +1,6 @@
 using Vigil.Model;
 
-namespace Vigil.Sim.Harness.Checks.Oracle;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Collects the keys that a request's outcome depends on, or that it may change.</summary>
 internal static class RequestKeys

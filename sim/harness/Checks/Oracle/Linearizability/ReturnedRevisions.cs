@@ -1,6 +1,4 @@
-using Vigil.Sim.Harness.Checks.History;
-
-namespace Vigil.Sim.Harness.Checks.Oracle;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The largest revision returned to any client by a given time.</summary>
 internal sealed class ReturnedRevisions

@@ -1,6 +1,6 @@
 using Vigil.Model;
 
-namespace Vigil.Sim.Harness.Checks.Oracle;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The precondition of a compare-and-swap, used to skip those that can't succeed.</summary>
 /// <param name="Mod">The expected mod_revision, 0 for an absent key; ignored when a value is given.</param>

@@ -1,7 +1,6 @@
 using Vigil.Model;
-using Vigil.Sim.Harness.Checks.History;
 
-namespace Vigil.Sim.Harness.Checks.Oracle;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// Tries to explain refusals by unknown writes after the last observed revision. This is rare: it takes a refusal

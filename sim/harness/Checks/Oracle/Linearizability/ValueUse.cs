@@ -1,7 +1,6 @@
 using Vigil.Model;
-using Vigil.Sim.Harness.Checks.History;
 
-namespace Vigil.Sim.Harness.Checks.Oracle;
+namespace Vigil.Sim.Harness;
 
 /// <summary>
 /// The values that can affect responses without being observed at their own revision: those that transactions compare

@@ -1,6 +1,6 @@
 using Vigil.Model;
 
-namespace Vigil.Sim.Harness.Checks.Oracle;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The store as the clients' history shows it: all its writes, and the compactions until some point.</summary>
 /// <param name="Order">The order of the writes.</param>

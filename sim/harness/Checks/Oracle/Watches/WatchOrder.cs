@@ -1,6 +1,4 @@
-using Vigil.Sim.Harness.Checks.History;
-
-namespace Vigil.Sim.Harness.Checks.Oracle;
+namespace Vigil.Sim.Harness;
 
 /// <summary>The checks that are possible for a watch when the order of writes is not known.</summary>
 internal static class WatchOrder

@@ -1,21 +1,17 @@
 using System.Runtime.ExceptionServices;
 using Vigil.Core;
 using Vigil.Seams;
-using Vigil.Server.Auth;
-using Vigil.Server.Memory;
-using Vigil.Server.Node;
-using Vigil.Server.Node.Peers;
-using Vigil.Server.Upkeep;
+using Vigil.Server;
 using Vigil.Storage;
 
-namespace Vigil.Server;
+namespace Vigil.Replica;
 
 /// <summary>A member without services for clients: the store, the cluster and the background work.</summary>
 /// <remarks>
 /// Members are only assembled here: for <c>vigil serve</c>, for other hosts, for the embedded store and for the
 /// simulation, so that the simulated code is the production code.
 /// </remarks>
-internal class Replica : IDisposable
+internal class ReplicaAssembly : IDisposable
 {
     private readonly Supervisor _supervisor;
     private readonly MemberUpkeep _upkeep;
@@ -34,7 +30,7 @@ internal class Replica : IDisposable
     /// <param name="log">The log of a durable member; null for a member in memory.</param>
     /// <param name="options">How users authenticate.</param>
     /// <exception cref="InvalidDataException">The recovered snapshot is damaged.</exception>
-    public Replica(
+    public ReplicaAssembly(
         MemberSeams seams,
         ServerIdentity identity,
         WatchableStore store,

@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Reflection;
 
-namespace Vigil.Sim.Control.Runners;
+namespace Vigil.Sim.RaceFinder;
 
 /// <summary>The tests of an assembly that knows nothing of the simulation, by names that every process knows.</summary>
-internal sealed class TestAssembly
+internal sealed class LoadedTests
 {
     /// <summary>Selects the methods that may be tests.</summary>
     public const BindingFlags Any = BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public
@@ -20,7 +20,7 @@ internal sealed class TestAssembly
     /// <summary>Loads an assembly with its dependencies.</summary>
     /// <param name="context">Loads it.</param>
     /// <param name="parameters">The parameters of the run settings.</param>
-    public TestAssembly(TestLoadContext context, Dictionary<string, string> parameters)
+    public LoadedTests(TestLoadContext context, Dictionary<string, string> parameters)
     {
         _assembly = context.LoadTests();
         context.EnterContextualReflection();
