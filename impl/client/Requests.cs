@@ -107,8 +107,9 @@ internal sealed class Requests(
             {
                 return await SendOnceAsync(endpoint, request, send, either.Token);
             }
-            catch (RpcException e) when (headers.HasExpired(e) && attempt < options.AttemptsMax)
+            catch (RpcException e) when (headers.HasExpired(e) && attempt < Math.Max(2, options.AttemptsMax))
             {
+                // The server has done nothing, so even a client without retries logs in again.
                 continue;
             }
             catch (Exception e) when (Refusals.IsTransient(e, endpoints.Count) || either.IsCancellationRequested)

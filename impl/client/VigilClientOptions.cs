@@ -26,6 +26,7 @@ public sealed record VigilClientOptions
     /// <summary>
     /// Gets the maximum number of attempts for a request that is safe to retry. The default is 5, and the minimum is 1.
     /// </summary>
+    /// <remarks>If the token has expired, the client logs in again and repeats the request at least once.</remarks>
     public int AttemptsMax { get; init; } = 5;
 
     /// <summary>Gets the maximum retry delay after the first failure. The default is 50 milliseconds.</summary>

@@ -1,4 +1,3 @@
-using Grpc.Core;
 using Vigil.Client;
 using Vigil.Core;
 using Vigil.Model;
@@ -80,24 +79,7 @@ internal sealed class ClientTarget(SimWorld world, SequentialCase test, ModelSto
         return world.SettleAsync();
     }
 
-    public override async Task WaitAsync(int seconds)
-    {
-        await world.Delay(TimeSpan.FromSeconds(seconds));
-        if (test.Client is not { User: not null, AttemptsMax: 1 })
-        {
-            return;
-        }
-
-        // Without a second attempt, an expired token fails one call. The next call must log in again.
-        try
-        {
-            await _client.GetAsync("any", CancellationToken.None);
-        }
-        catch (RpcException failure) when (failure.StatusCode == StatusCode.Unauthenticated)
-        {
-            await _client.GetAsync("any", CancellationToken.None);
-        }
-    }
+    public override Task WaitAsync(int seconds) => world.Delay(TimeSpan.FromSeconds(seconds));
 
     private VigilClient Connect(VigilClientOptions options)
     {
