@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Vigil.Seams;
 using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.ModelChecker;
@@ -25,12 +26,20 @@ internal sealed class StateSearch<TState, TAction>(StateSpace<TState, TAction> s
     /// <summary>Runs the search. Call this method once.</summary>
     public StateSearchResult Run()
     {
+        // A state can hold the ID of its thread, so the audit must run on the same thread as the search.
+        StateSearchResult? result = null;
+        Watchdog.GuardSteps(() => result = Search());
+        return result ?? throw Invariant.Unreachable("A search that ends has a result.");
+    }
+
+    private StateSearchResult Search()
+    {
         foreach (var initial in space.InitialStates)
         {
             Discover(initial, StateGraph.NoParent);
         }
 
-        Watchdog.GuardSteps(ExpandLevels);
+        ExpandLevels();
         if (_failure is null && _graph.FindPathAroundFairCycle() is { } lasso)
         {
             _failure = new Failure(StateViolation.Cycle, lasso);
