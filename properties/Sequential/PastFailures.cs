@@ -17,6 +17,6 @@ public sealed class PastFailures
             Steps = [new Step.Snapshot(), new Step.Wait(Seconds: 400), new Step.Restart()],
         };
 
-        Assert.Null(SequentialResult.Of(test).Failure);
+        Assert.Null(SequentialResult.Run(test, new SequentialResult()).Failure);
     }
 }

@@ -32,7 +32,8 @@ internal sealed class SequentialResult
         return result;
     }
 
-    private static SequentialResult Run(SequentialCase test, SequentialResult result)
+    /// <summary>Runs a fixed case outside a property.</summary>
+    public static SequentialResult Run(SequentialCase test, SequentialResult result)
     {
         var model = new Model.ModelStore { MaxTxnOps = test.Limits.TxnOpsMax };
         if (test.Target == TargetKind.Core)

@@ -11,7 +11,8 @@ namespace Vigil.Sim.Harness;
 internal readonly record struct ReachedBranch(int Id, ulong Pending, (int Work, int Step)? At);
 
 /// <summary>Records the branches of <c>impl</c> that are reached, in instrumented assemblies.</summary>
-internal static class Branches
+/// <remarks>This class is public because the instrumented assemblies call it.</remarks>
+public static class Branches
 {
     /// <summary>The name of the resource in which an instrumented assembly lists its branches.</summary>
     internal const string Resource = "branches";
