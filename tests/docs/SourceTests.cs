@@ -41,7 +41,7 @@ public sealed partial class SourceTests
             "impl/seams/LongTimers.cs",
             "impl/server/Hosting/Observing/AuditLog.cs",
             "impl/server/Hosting/Tls/ServerTls.cs",
-            "impl/server/Hosting/Transport/MeteredCalls.cs",
+            "impl/server/Hosting/Transport/FailedRequests.cs",
         ],
         InImpl(Timer()));
 

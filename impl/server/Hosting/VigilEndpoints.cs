@@ -113,6 +113,7 @@ public static class VigilEndpoints
     {
         var malformed = routes.ServiceProvider.GetRequiredService<MalformedCalls>();
         var calls = routes.ServiceProvider.GetRequiredService<CallWatch>();
+        var time = routes.ServiceProvider.GetRequiredService<TimeProvider>();
         var metered = routes.ServiceProvider.GetRequiredService<MeteredCalls>();
         var options = routes.ServiceProvider.GetRequiredService<IOptions<VigilServerOptions>>().Value;
         var (web, tls) = (new WebAccess(options), isForPeers ? options.Cluster.Tls : options.Tls);
@@ -142,7 +143,8 @@ public static class VigilEndpoints
 
             if (method is not null && endpoint.RequestDelegate is { } each)
             {
-                endpoint.RequestDelegate = calls.Around(each, method.Method);
+                var observed = calls.Around(each, method.Method);
+                endpoint.RequestDelegate = FailedRequests.Around(observed, method.Method, time);
             }
         });
     }

@@ -1,4 +1,3 @@
-using System.IO.Pipelines;
 using Grpc.AspNetCore.Server;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
@@ -67,42 +66,6 @@ internal sealed class MeteredCalls(
         headers.Sum(static header => sizeof(char) * (header.Key.Length + header.Value.ToString().Length));
 
     private async Task ServeGrpcAsync(HttpContext http, RequestDelegate serve, IMethod method)
-    {
-        var body = http.Request.BodyReader;
-        await ServeMeteredAsync(http, serve, method);
-        if (method.Type is MethodType.Unary or MethodType.ServerStreaming
-            && http.Response.Headers.GrpcStatus.Count > 0)
-        {
-            await DiscardAsync(http, body);
-        }
-    }
-
-    /// <summary>Sends the status of a failed call, and discards what the client still sends of its request.</summary>
-    /// <remarks>
-    /// Kestrel forgets a stream 5 seconds after its call has ended. It then answers late data by closing the
-    /// connection, which fails all calls of a busy client.
-    /// </remarks>
-    private async Task DiscardAsync(HttpContext http, PipeReader body)
-    {
-        using var deadline = new CancellationTokenSource(MemoryShare.MaxWait, memory.Time);
-        try
-        {
-            await http.Response.CompleteAsync();
-            ReadResult read;
-            do
-            {
-                read = await body.ReadAsync(deadline.Token);
-                body.AdvanceTo(read.Buffer.End);
-            }
-            while (!read.IsCompleted);
-        }
-        catch (Exception e) when (e is IOException or OperationCanceledException or InvalidOperationException)
-        {
-            // The client has reset the stream or stays silent, or gRPC has given up a read. The status is sent.
-        }
-    }
-
-    private async Task ServeMeteredAsync(HttpContext http, RequestDelegate serve, IMethod method)
     {
         using var transport = new HttpTransport(http, memory);
         if (!await TryAdmitGrpcAsync(http, transport, method))
