@@ -65,7 +65,7 @@ public sealed class MutantLaws(ITestOutputHelper output)
     {
         var schedule = Explained.Find("RepeatAfterSync", "Unique");
         var text = FailureText.Write(schedule.Run(), schedule, 1, null);
-        Assert.Matches("\nsettings  .*Tuning\\.SmallBuffers", text);
+        Assert.Matches("\nsettings  .*BufferEventsMax = \\d", text);
         Assert.DoesNotContain("Members = ", text, StringComparison.Ordinal);
     }
 

@@ -11,13 +11,15 @@ public sealed class RunawayTests
     /// <summary>An execution may hold a quarter of this limit.</summary>
     private const string HeapLimit = "0xC0000000";
 
+    private const string Looping = "ReadForever";
+    private const string Allocating = "AllocateForever";
     private const string Time = "It has run for 5 s of real time";
 
     [Fact]
     public void A_search_names_a_step_that_loops_and_both_of_its_commands_repeat_it()
     {
         using var folder = new TemporaryFolder();
-        var report = Run(folder, "run --mutant ReadForever --strategy CoyoteRandom --step-seconds 5");
+        var report = Run(folder, $"run --mutant {Looping} --strategy CoyoteRandom --step-seconds 5");
         Assert.Matches($@"^A property was violated .*\nfound .* does not end: server, .*{Time}.*\n +seed 0x", report);
 
         var file = Assert.Single(Directory.GetFiles(Path.Combine(folder.Path, "failures")));
@@ -38,7 +40,7 @@ public sealed class RunawayTests
     public void A_command_reports_a_step_that_allocates_without_end(string line, string origin)
     {
         using var folder = new TemporaryFolder();
-        var report = Run(folder, $"{line} --mutant AllocateForever");
+        var report = Run(folder, $"{line} --mutant {Allocating}");
         Assert.Matches($"BROKEN .* It holds more than 768 MiB of memory.*{origin}", report);
     }
 

@@ -28,7 +28,7 @@ public sealed class SimCommandTests
     [InlineData("run --hash --check-every 5", "--check-every has no effect with --hash")]
     [InlineData("run --keep x", "--keep only has an effect with --guided")]
     [InlineData("run --guided --members 3", "--members has no effect with --guided")]
-    [InlineData("mutants --keep x", "--keep only has an effect with --shrink")]
+    [InlineData("bugs --keep x", "--keep only has an effect with --shrink")]
     [InlineData("etcd-bugs --list --seeds 3", "--seeds has no effect with --list")]
     [InlineData("exhaust --sample 300", "--sample only has an effect with --estimate")]
     [InlineData("exhaust --mutants --mutant X", "--mutant has no effect with --mutants")]
