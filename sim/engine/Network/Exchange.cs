@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Grpc.Core.Interceptors;
 
 namespace Vigil.Sim.Engine;
 
@@ -29,6 +30,9 @@ internal sealed class Exchange
 
     /// <summary>The metadata that the client sent.</summary>
     public Metadata Headers { get; }
+
+    /// <summary>Stands between the client and the server with its callbacks; null for no interceptor.</summary>
+    public Interceptor? Interceptor { get; set; }
 
     public Pipe Requests { get; }
 

@@ -1,3 +1,4 @@
+using Grpc.Core.Interceptors;
 using System.Buffers.Binary;
 using Vigil.Seams;
 using Vigil.Sim.Engine.Network;
@@ -51,6 +52,9 @@ internal sealed class SimNetwork
 
     /// <summary>Called with each new gRPC call, before its first frame; null for no callback.</summary>
     public Action<Exchange>? OnCall { get; set; }
+
+    /// <summary>Returns the interceptor for a call that reaches a server. Null, also as a result, for none.</summary>
+    public Func<SimProcess, Exchange, Interceptor?>? Intercept { get; set; }
 
     /// <summary>Called with each call on a refused connection, and the server's name; null for no callback.</summary>
     public Action<Exchange, string>? OnRefusedCall { get; set; }
@@ -272,6 +276,7 @@ internal sealed class SimNetwork
     {
         var server = _servers[process.Name];
         Invariant.Holds(server.Process == process, "A connection must end when its server process exits.");
+        exchange.Interceptor = Intercept?.Invoke(process, exchange);
         server.Accept(exchange);
     }
 

@@ -91,7 +91,9 @@ internal sealed class SimServer : ServiceBinderBase
         {
             Add(method, async call =>
             {
-                await handler(await call.ReadOneAsync(), call.Writer, call.Context);
+                var request = await call.ReadOneAsync();
+                await (call.Interceptor?.ServerStreamingServerHandler(request, call.Writer, call.Context, handler)
+                    ?? handler(request, call.Writer, call.Context));
                 return (null, Status.DefaultSuccess);
             });
         }
@@ -105,7 +107,8 @@ internal sealed class SimServer : ServiceBinderBase
         {
             Add(method, async call =>
             {
-                await handler(call.Reader, call.Writer, call.Context);
+                await (call.Interceptor?.DuplexStreamingServerHandler(call.Reader, call.Writer, call.Context, handler)
+                    ?? handler(call.Reader, call.Writer, call.Context));
                 return (null, Status.DefaultSuccess);
             });
         }
@@ -141,11 +144,29 @@ internal sealed class SimServer : ServiceBinderBase
         using var execution = admission is null || AdmitReceivedAsync is null
             ? null
             : await AdmitReceivedAsync(call.Context, call.RequestBytes ?? 0);
+        if (call.Interceptor is not { } interceptor)
+        {
+            return await HandleAsync(method, handler, request, call.Context);
+        }
+
+        var intercepted = await interceptor.UnaryServerHandler(request, call.Context, async (changed, context) =>
+        {
+            var (response, status) = await HandleAsync(method, handler, changed, context);
+            return call.Copy(response ?? throw new RpcException(status));
+        });
+        return (intercepted, Status.DefaultSuccess);
+    }
+
+    private async Task<(TResponse?, Status)> HandleAsync<TRequest, TResponse>(
+        string method, UnaryServerMethod<TRequest, TResponse> handler, TRequest request, ServerCallContext context)
+        where TRequest : class
+        where TResponse : class
+    {
         var onAnswered = OnCalled?.Invoke(method, request);
         try
         {
-            var answer = handler(request, call.Context);
-            await MeasureAsync(method, answer, call.Context.CancellationToken);
+            var answer = handler(request, context);
+            await MeasureAsync(method, answer, context.CancellationToken);
             if (answer.Exception?.InnerException is RpcException refusal)
             {
                 return Refuse(refusal);

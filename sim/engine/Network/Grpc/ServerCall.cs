@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Grpc.Core.Interceptors;
 
 namespace Vigil.Sim.Engine;
 
@@ -25,11 +26,18 @@ internal sealed class ServerCall<TRequest, TResponse>
 
     public IServerStreamWriter<TResponse> Writer { get; }
 
+    /// <inheritdoc cref="Exchange.Interceptor"/>
+    public Interceptor? Interceptor => _exchange.Interceptor;
+
     /// <inheritdoc cref="Exchange.RequestBytes"/>
     public int? RequestBytes => _exchange.RequestBytes;
 
     /// <summary>Reads the request of a call that has only one.</summary>
     public Task<TRequest> ReadOneAsync() => new OneMessage<TRequest>(Read).ReadAsync(_exchange.Requests);
+
+    /// <summary>Returns a response as the client would receive it.</summary>
+    public TResponse Copy(TResponse response) =>
+        Codec.Decode(_method.ResponseMarshaller, Codec.Encode(_method.ResponseMarshaller, response));
 
     private TRequest Read(Frame frame) => frame.Kind == FrameKind.Message
         ? Codec.Decode(_method.RequestMarshaller, frame.Payload)

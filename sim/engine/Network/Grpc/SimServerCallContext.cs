@@ -14,7 +14,8 @@ internal sealed class SimServerCallContext(string method, Exchange exchange) : S
 
     public TimeSpan StalledFor => exchange.StalledFor;
 
-    public IMessageOutput Output => new MessageOutput(exchange.Responses);
+    /// <summary>Null with an interceptor, which must see each response.</summary>
+    public IMessageOutput? Output => exchange.Interceptor is null ? new MessageOutput(exchange.Responses) : null;
 
     public void Abort() => exchange.AbortAtServer();
 
