@@ -5,8 +5,8 @@ namespace Vigil.Core;
 
 /// <summary>The keys, their history since the compacted revision, the leases, and the write in progress.</summary>
 /// <remarks>
-/// The index is in memory, and the values are in <see cref="Segments"/>. A write is a <see cref="Begin"/>, any number
-/// of calls of <see cref="Record"/>, and a <see cref="Commit"/>. Guarded by the store's lock.
+/// The index is in memory, and the values are in <see cref="Segments"/>. A write is a <see cref="Begin()"/>, any
+/// number of calls of <see cref="Record"/>, and a <see cref="Commit"/>. Guarded by the store's lock.
 /// </remarks>
 internal sealed class Keyspace
 {
@@ -21,11 +21,13 @@ internal sealed class Keyspace
     /// <param name="scale">The sizes of its parts.</param>
     /// <param name="current">The current revision; <see cref="StoreLoader"/> adds the history up to it.</param>
     /// <param name="compacted">The compacted revision.</param>
-    public Keyspace(StoreScale scale, long current = 1, long compacted = 0)
+    /// <param name="timeline">The epochs; null for none.</param>
+    public Keyspace(StoreScale scale, long current = 1, long compacted = 0, Timeline? timeline = null)
     {
-        (_scale, CurrentRevision, CompactRevision) = (scale, current, compacted);
+        (_scale, CurrentRevision, CompactRevision, Timeline) = (scale, current, compacted, timeline ?? Timeline.Empty);
         Keys = new KeyTree(scale);
-        Log = new RevisionIndex(Math.Max(MvccStore.FirstWriteRevision, compacted), scale, Keys.Table.Memory);
+        Log = new RevisionIndex(
+            Math.Max(MvccStore.FirstWriteRevision, compacted), Timeline.Skips, scale, Keys.Table.Memory);
         Segments = new ValueSegments(scale);
         LastChanges = new WriteChanges(Keys.Table);
         Leases = new LeaseSet(Keys.Table, scale);
@@ -54,6 +56,9 @@ internal sealed class Keyspace
     /// <summary>Revisions below this one can't be read; 0 before the first compaction.</summary>
     public long CompactRevision { get; set; }
 
+    /// <summary>The epochs that have written the revisions. It can be read without the lock.</summary>
+    public Timeline Timeline { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+
     /// <summary>The changes of the last write, until <see cref="ForgetChanges"/>.</summary>
     public WriteChanges LastChanges { get; }
 
@@ -80,16 +85,30 @@ internal sealed class Keyspace
     /// <summary>The current revision; in a write that has changed something, the one being written.</summary>
     public long LatestRevision => _isWriting && LastChanges.Length > 0 ? WriteRevision : CurrentRevision;
 
-    public StoreError CheckRevision(long revision) => CheckRevision(revision, CurrentRevision, CompactRevision);
+    public StoreError CheckRevision(long revision) =>
+        CheckRevision(revision, CurrentRevision, CompactRevision, Timeline);
 
-    public static StoreError CheckRevision(long revision, long current, long compacted)
+    public static StoreError CheckRevision(long revision, long current, long compacted, Timeline timeline)
     {
         if (revision > current)
         {
             return StoreError.FutureRevision;
         }
 
-        return revision > 0 && revision < compacted ? StoreError.Compacted : StoreError.None;
+        return revision > 0 && (revision < compacted || timeline.IsSkipped(revision))
+            ? StoreError.Compacted
+            : StoreError.None;
+    }
+
+    /// <summary>Begins an epoch. If it skips revisions, its first revision becomes the current one.</summary>
+    public void Begin(Epoch epoch)
+    {
+        Timeline = Timeline.With(epoch, CompactRevision);
+        if (epoch.Skips)
+        {
+            Log.Skip(epoch);
+            CurrentRevision = epoch.First;
+        }
     }
 
     /// <summary>

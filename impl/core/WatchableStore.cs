@@ -77,6 +77,9 @@ public sealed class WatchableStore
     /// <summary>The segments, which a durable member flushes to files, and compacts.</summary>
     internal SegmentMaintenance Segments { get; }
 
+    /// <inheritdoc cref="Keyspace.Timeline"/>
+    internal Timeline Timeline => _mvcc.Keyspace.Timeline;
+
     /// <summary>Gets the revision of the last write, or 1 before the first write.</summary>
     public long CurrentRevision
     {
@@ -454,6 +457,32 @@ public sealed class WatchableStore
         _ => throw Invariant.Unreachable("Unknown kind of command."),
     };
 
+    /// <summary>Begins an epoch, which names the following revisions.</summary>
+    /// <param name="id">See <see cref="Epoch.Id"/>.</param>
+    /// <param name="first">The revision to skip to; null to continue with the next revision.</param>
+    /// <param name="doubted">See <see cref="Epoch.Doubted"/>.</param>
+    internal void BeginEpoch(long id, long? first = null, long doubted = 0)
+    {
+        using (_lock.Enter())
+        {
+            var current = _mvcc.CurrentRevision;
+            _mvcc.Keyspace.Begin(new Epoch(id, current, first ?? (current + 1), Math.Clamp(doubted, 0, current - 1)));
+            if (first is not null)
+            {
+                _delivery.CancelSkipped();
+            }
+        }
+    }
+
+    /// <inheritdoc cref="Timeline.Contains"/>
+    internal bool? Contains(long epoch, long revision)
+    {
+        using (_lock.Enter())
+        {
+            return Timeline.Contains(epoch, revision, _mvcc.CurrentRevision);
+        }
+    }
+
     // --- Leases. The store has no clock; a Lessor decides when they expire.
 
     /// <summary>Grants a lease. A grant does not create a revision.</summary>
@@ -550,6 +579,7 @@ public sealed class WatchableStore
             Invariant.Holds(keyspace.CurrentRevision >= before, "The snapshot is older than the store.");
             _mvcc.Replace(keyspace);
             _delivery.FallBehind(before + 1);
+            _delivery.CancelSkipped();
         }
     }
 

@@ -43,7 +43,7 @@ internal static class StoreBackup
 
             var copy = import.End(source.Metadata);
             await files.FlushAsync(copy.Unflushed);
-            return StandaloneLog.Founding.Begin(copy, auth);
+            return StandaloneLog.Founding.Begin(copy, auth, isRestored: true);
         }
     }
 }

@@ -11,6 +11,7 @@ namespace Vigil.Storage;
 ///   ids of the voters and of the learners, 8 each | data | sum of all before 4
 /// </code>
 /// Little-endian. The data of version 1 have all keys and values; those of version 2 name files of values.
+/// Those of version 3 also have the store's epochs.
 /// </remarks>
 internal static class SnapshotFile
 {
@@ -20,7 +21,7 @@ internal static class SnapshotFile
     /// <summary>No cluster has as many voters or learners.</summary>
     public const int MaxMembers = 1 << 20;
 
-    private const int Version = 2;
+    private const int Version = 3;
 
     private static ReadOnlySpan<byte> Magic => "VIGILSTA"u8;
 

@@ -172,6 +172,17 @@ internal static class SuiteCatalog
         },
     };
 
+    /// <summary>Consumers of a store that is restored, forced, copied back, deleted or killed repeatedly.</summary>
+    public static TestSuite Histories { get; } = new(
+        "Histories", HistoryTest.RunAsync, [HistoryTest.PresentHistory, HistoryTest.Continues])
+    {
+        GuidedShare = 12,
+        Executions = 300,
+        Cost = 4,
+        IsSequential = true,
+        Variants = HistoryTest.Scopes,
+    };
+
     /// <summary>Clusters in which one fault is never healed.</summary>
     public static TestSuite LastingFaults { get; } = new(
         "LastingFaults", LastingFaultTest.RunAsync, [SurvivesLastingFault])
@@ -208,7 +219,7 @@ internal static class SuiteCatalog
     public static IReadOnlyList<Suite> All { get; } =
     [
         Server, Clusters, Raft, Storage, Client, Auth, Locks, Recipes, RangeStreams, Operators, Requests, Store,
-        Procedures, Users, Limits, Embedded, Freshness, LastingFaults, Overload, Properties,
+        Procedures, Users, Limits, Embedded, Freshness, LastingFaults, Overload, Properties, Histories,
     ];
 
     /// <summary>The names of all suites.</summary>

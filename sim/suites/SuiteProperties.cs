@@ -38,6 +38,8 @@ internal static class SuiteProperties
         [SurvivesOverload] = "An overloaded member gives correct responses, and recovers when the load ends.",
         [UserTest.Authorized] = "A request is served exactly when its user has permission at that moment.",
         [FreshnessTest.Fresh] = "A consumer catches up with the store, or learns that its data is stale.",
+        [HistoryTest.PresentHistory] = "A consumer gets every event of the present history, or is told to start again.",
+        [HistoryTest.Continues] = "A consumer or a read is rejected only if its revision was lost or compacted.",
         [LongLivedStore.Reopens] = "An embedded store reopens within the memory and disk in which it ran.",
         [RetentionTest.Bounded] = "With retention, an embedded store's history and disk use stay bounded.",
         [ReaderTest.ReadsToEnd] = "Retention doesn't end a scan or a history that is in progress.",

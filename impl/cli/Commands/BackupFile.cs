@@ -37,9 +37,16 @@ internal static class BackupFile
     /// <param name="member">The member that the directory is for.</param>
     /// <param name="bump">The number of revisions to advance the store by.</param>
     /// <param name="path">The snapshot's file, for error messages.</param>
+    /// <param name="mayHaveLostWrites">Whether the source may have had later writes.</param>
     /// <exception cref="CliException">The directory can't be created.</exception>
     public static async Task RestoreAsync(
-        Backup backup, string directory, InitialCluster cluster, Api.Member member, long bump, string path)
+        Backup backup,
+        string directory,
+        InitialCluster cluster,
+        Api.Member member,
+        long bump,
+        string path,
+        bool mayHaveLostWrites)
     {
         if (!IsFree(directory))
         {
@@ -48,7 +55,7 @@ internal static class BackupFile
 
         try
         {
-            await backup.RestoreAsync(MemberDirectory.Open(directory), cluster, member, bump);
+            await backup.RestoreAsync(MemberDirectory.Open(directory), cluster, member, bump, mayHaveLostWrites);
         }
         catch (InvalidDataException e)
         {

@@ -43,7 +43,7 @@ internal static class MigrateCommand
 
             var backup = await BackupFile.ReadAsync(path, check, cancellationToken, log);
             var (directory, cluster, member) = syntax.Read(parsed, backup.Members);
-            await BackupFile.RestoreAsync(backup, directory, cluster, member, bump, path);
+            await BackupFile.RestoreAsync(backup, directory, cluster, member, bump, path, mayHaveLostWrites: false);
             BackupFile.Warn(backup, terminal);
             if (!syntax.SpecifiesMembers(parsed))
             {

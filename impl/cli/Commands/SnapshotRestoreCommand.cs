@@ -17,8 +17,7 @@ internal static class SnapshotRestoreCommand
             + " each member, with the same file",
             "vigil snapshot restore backup.db --data-dir /var/lib/vigil",
             "vigil snapshot restore backup.db --data-dir a --name a --initial-advertise-peer-urls http://10.0.0.1:2380 "
-            + "\\\n    --initial-cluster a=http://10.0.0.1:2380,b=http://10.0.0.2:2380,c=http://10.0.0.3:2380",
-            "vigil snapshot restore backup.db --data-dir a --bump-revision 1000000000 --mark-compacted"));
+            + "\\\n    --initial-cluster a=http://10.0.0.1:2380,b=http://10.0.0.2:2380,c=http://10.0.0.3:2380"));
         arguments.AddTo(command);
         syntax.AddTo(command);
         command.SetAction(async (parsed, cancellationToken) =>
@@ -32,7 +31,7 @@ internal static class SnapshotRestoreCommand
             var (directory, cluster, member) = syntax.Read(parsed, []);
             var check = syntax.SkipsHashCheck(parsed) ? SumCheck.None : SumCheck.Required;
             var backup = await BackupFile.ReadAsync(path, check, cancellationToken);
-            await BackupFile.RestoreAsync(backup, directory, cluster, member, bump, path);
+            await BackupFile.RestoreAsync(backup, directory, cluster, member, bump, path, mayHaveLostWrites: true);
             BackupFile.Warn(backup, terminal);
             terminal.WriteLine(
                 $"Snapshot {path} restored to {directory}: revision {backup.Snapshot.Revision + bump},"

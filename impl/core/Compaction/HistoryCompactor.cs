@@ -117,6 +117,7 @@ internal sealed class HistoryCompactor(Keyspace keyspace, StoreScale scale)
 
     private void ScrubRevisions(int revisionsMax)
     {
+        _scrubNext = keyspace.Log.AtOrAfter(_scrubNext);
         var stop = Math.Min(_target, _scrubNext + revisionsMax - 1);
 
         // Revisions may be large, so the changes are limited too. A write frees more than it adds.
@@ -130,7 +131,10 @@ internal sealed class HistoryCompactor(Keyspace keyspace, StoreScale scale)
                 keyspace.ScrubKey(keyspace.Keys.Table[changes[_scrubPlace].KeyId], _target);
             }
 
-            (_scrubNext, _scrubPlace) = _scrubPlace < changes.Length ? (_scrubNext, _scrubPlace) : (_scrubNext + 1, 0);
+            if (_scrubPlace == changes.Length)
+            {
+                (_scrubNext, _scrubPlace) = (keyspace.Log.AtOrAfter(_scrubNext + 1), 0);
+            }
         }
 
         if (_scrubNext > _target)

@@ -11,23 +11,38 @@ namespace Vigil.Core;
 /// A revision is found by index, without a search. Compacted revisions are freed a chunk at a time. Guarded by the
 /// store's lock.
 /// </remarks>
-/// <param name="first">The first revision that will be appended.</param>
-/// <param name="scale">The sizes of the chunks.</param>
-/// <param name="memory">Counts the chunks.</param>
-internal sealed class RevisionIndex(long first, StoreScale scale, MemoryTally memory)
+internal sealed class RevisionIndex
 {
+    private readonly StoreScale _scale;
+    private readonly MemoryTally _memory;
     private readonly List<Chunk> _chunks = [];
-    private long _chunksFirst = first;
+
+    /// <summary>The epochs that follow skipped revisions, which take no place in the chunks.</summary>
+    private Epoch[] _skips;
+
+    /// <summary>The place at which the first chunk begins.</summary>
+    private long _chunksFirst;
 
     /// <summary>Consecutive staged changes of one revision. Adding them together saves allocations.</summary>
     private readonly List<KeyChange> _run = [];
     private long _runRevision;
 
+    /// <param name="first">The first revision that will be appended.</param>
+    /// <param name="skips">The epochs that follow skipped revisions.</param>
+    /// <param name="scale">The sizes of the chunks.</param>
+    /// <param name="memory">Counts the chunks.</param>
+    public RevisionIndex(long first, IEnumerable<Epoch> skips, StoreScale scale, MemoryTally memory)
+    {
+        (_scale, _memory, _skips) = (scale, memory, [.. skips]);
+        First = Next = AtOrAfter(first);
+        _chunksFirst = PlaceOf(First);
+    }
+
     /// <summary>The first revision in the index, inclusive.</summary>
-    public long First { get; private set; } = first;
+    public long First { get; private set; }
 
     /// <summary>The next revision to append.</summary>
-    public long Next { get; private set; } = first;
+    public long Next { get; private set; }
 
     /// <summary>The changes of a revision in the order of their sub-revisions.</summary>
     public ReadOnlySpan<KeyChange> this[long revision]
@@ -35,8 +50,35 @@ internal sealed class RevisionIndex(long first, StoreScale scale, MemoryTally me
         get
         {
             Invariant.Holds(revision >= First && revision < Next, "The revision is not in the index.");
-            return ChunkOf(revision, out var slot).Changes[slot];
+            return AtOrAfter(revision) == revision ? ChunkOf(revision, out var slot).Changes[slot] : [];
         }
+    }
+
+    /// <summary>Returns a revision, or the next existing one if it was skipped. Loops must advance by it.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public long AtOrAfter(long revision)
+    {
+        foreach (var skip in _skips)
+        {
+            revision = revision > skip.Previous && revision < skip.First ? skip.First : revision;
+        }
+
+        return revision;
+    }
+
+    /// <summary>The number of revisions from the first one up to a revision, without the skipped ones.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public long CountBefore(long revision) => PlaceOf(revision) - PlaceOf(First);
+
+    /// <summary>Whether a revision follows skipped revisions, and so has no changes.</summary>
+    public bool FollowsSkip(long revision) => AtOrAfter(revision - 1) == revision;
+
+    /// <summary>Skips revisions, and appends the first revision of an epoch.</summary>
+    public void Skip(Epoch epoch)
+    {
+        _skips = [.. _skips, epoch];
+        (First, Next) = (AtOrAfter(First), AtOrAfter(Next));
+        AppendStaged();
     }
 
     /// <summary>Appends the next revision, with a copy of its changes.</summary>
@@ -51,7 +93,7 @@ internal sealed class RevisionIndex(long first, StoreScale scale, MemoryTally me
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Stage(long revision, KeyChange change)
     {
-        if (revision != _runRevision || _run.Count == scale.HistoryChunk)
+        if (revision != _runRevision || _run.Count == _scale.HistoryChunk)
         {
             EndRun();
         }
@@ -76,7 +118,7 @@ internal sealed class RevisionIndex(long first, StoreScale scale, MemoryTally me
         }
 
         chunk.Totals[slot] = TotalAt(Next - 1) + changes.Length;
-        Next++;
+        Next = AtOrAfter(Next + 1);
         return changes.Length;
     }
 
@@ -86,20 +128,24 @@ internal sealed class RevisionIndex(long first, StoreScale scale, MemoryTally me
     /// <summary>Removes all revisions below <paramref name="revision"/>.</summary>
     public void TrimBefore(long revision)
     {
+        revision = AtOrAfter(revision);
         Invariant.Holds(revision >= First && revision <= Next, "The revision to trim at is not in the index.");
-        var whole = (int)((revision - _chunksFirst) / scale.HistoryChunk);
+        var whole = (int)((PlaceOf(revision) - _chunksFirst) / _scale.HistoryChunk);
         foreach (var chunk in CollectionsMarshal.AsSpan(_chunks)[..whole])
         {
             chunk.Changes.Release();
-            memory.Add(-MemoryTally.SizeOf(chunk.Totals));
+            _memory.Add(-MemoryTally.SizeOf(chunk.Totals));
         }
 
         _chunks.RemoveRange(0, whole);
-        _chunksFirst += (long)whole * scale.HistoryChunk;
-        for (First = Math.Max(First, _chunksFirst); First < revision; First++)
+        _chunksFirst += (long)whole * _scale.HistoryChunk;
+        for (var place = Math.Max(PlaceOf(First), _chunksFirst); place < PlaceOf(revision); place++)
         {
-            ChunkOf(First, out var slot).Changes.RemoveFirst(slot, this[First].Length);
+            var changes = ChunkAt(place, out var slot).Changes;
+            changes.RemoveFirst(slot, changes[slot].Length);
         }
+
+        First = revision;
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
@@ -116,15 +162,31 @@ internal sealed class RevisionIndex(long first, StoreScale scale, MemoryTally me
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private long TotalAt(long revision) => revision < First ? 0 : ChunkOf(revision, out var slot).Totals[slot];
 
-    /// <summary>Gets the chunk of a revision, and adds the chunk if it is missing.</summary>
+    /// <summary>Numbers the revisions without gaps. A skipped revision has the place of the one before.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private Chunk ChunkOf(long revision, out int slot)
+    private long PlaceOf(long revision)
     {
-        (var number, slot) = Math.DivRem((int)(revision - _chunksFirst), scale.HistoryChunk);
+        var place = revision;
+        foreach (var skip in _skips)
+        {
+            place -= Math.Clamp(revision, skip.Previous, skip.First - 1) - skip.Previous;
+        }
+
+        return place;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private Chunk ChunkOf(long revision, out int slot) => ChunkAt(PlaceOf(revision), out slot);
+
+    /// <summary>Gets the chunk of a place, and adds the chunk if it is missing.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private Chunk ChunkAt(long place, out int slot)
+    {
+        (var number, slot) = Math.DivRem((int)(place - _chunksFirst), _scale.HistoryChunk);
         while (number >= _chunks.Count)
         {
-            _chunks.Add(new Chunk(scale, memory));
-            memory.Add(MemoryTally.SizeOf(_chunks[^1].Totals));
+            _chunks.Add(new Chunk(_scale, _memory));
+            _memory.Add(MemoryTally.SizeOf(_chunks[^1].Totals));
         }
 
         return _chunks[number];

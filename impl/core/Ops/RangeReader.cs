@@ -138,7 +138,7 @@ internal sealed class RangeReader(Keyspace keyspace, OpCounts counts)
     private long CountByIndex(KeyRange range, Revision before)
     {
         var count = keyspace.Keys.CountLive(range);
-        for (var later = before.Main; later <= keyspace.CurrentRevision; later++)
+        for (var later = before.Main; later <= keyspace.CurrentRevision; later = keyspace.Log.AtOrAfter(later + 1))
         {
             count -= CountCreated(later, keyspace.Log[later][(later == before.Main ? before.Sub : 0)..], range);
         }

@@ -32,7 +32,9 @@ internal sealed class SnapshotCollector(StoreLock storeLock, MvccStore mvcc)
                 return error;
             }
 
-            metadata = revision > 0 ? CaptureState() with { Revision = revision } : CaptureState();
+            metadata = revision > 0
+                ? CaptureState() with { Revision = revision, Timeline = keyspace.Timeline.Through(revision) }
+                : CaptureState();
             versions = (int)keyspace.Keys.Table.Versions.Count;
             hold = mvcc.Compactor.Holds.HoldForCall(storeLock);
         }
@@ -66,7 +68,10 @@ internal sealed class SnapshotCollector(StoreLock storeLock, MvccStore mvcc)
     }
 
     private SnapshotMetadata CaptureState() =>
-        new(mvcc.CurrentRevision, mvcc.CompactRevision, mvcc.ListLeases(), mvcc.Leases.Grants);
+        new(mvcc.CurrentRevision, mvcc.CompactRevision, mvcc.ListLeases(), mvcc.Leases.Grants)
+        {
+            Timeline = mvcc.Keyspace.Timeline,
+        };
 
     private IEnumerable<IndexEntry> Collect(Keyspace keyspace, SnapshotMetadata metadata)
     {

@@ -7,7 +7,9 @@ namespace Vigil.Core;
 /// <remarks>
 /// The format has the following layout:
 /// <code>
-///   magic "VIGILSN2" | revision | compacted | leases | events | grants   6 x 8 bytes; all is little-endian
+///   magic "VIGILSN3" | revision | compacted | leases | events | grants   6 x 8 bytes; all is little-endian
+///   number of epochs                                                     8 bytes; not in "VIGILSN2"
+///   epoch            id | previous | first | doubted                     32 bytes each
 ///   lease            id | seconds | grant                                24 bytes each
 ///   event            key length 4 | sub 4 | pair | 0, or 1, or 2 and the pair before
 ///   pair             value length 4 | mod | create | version | lease | value;   the key comes before the first pair
@@ -20,21 +22,26 @@ namespace Vigil.Core;
 /// </remarks>
 internal static class SnapshotFormat
 {
-    /// <summary>The lengths of the header, of a lease, of a pair without its value, and of the checksum.</summary>
+    /// <summary>The lengths of the parts. That of a pair excludes its value.</summary>
     internal const int HeaderBytes = 48;
+    internal const int CountBytes = 8;
+    internal const int EpochBytes = 32;
     internal const int LeaseBytes = 24;
     internal const int PairBytes = 36;
     internal const int SumBytes = 4;
 
-    internal const string Foreign = "This is not a Vigil snapshot: it does not begin with VIGILSN2.";
+    internal const string Foreign = "This is not a Vigil snapshot: it does not begin with VIGILSN2 or VIGILSN3.";
 
     private const int ChunkBytes = 64 * 1024;
     private const int Alignment = 512;
 
-    private static ReadOnlySpan<byte> Magic => "VIGILSN2"u8;
+    private static ReadOnlySpan<byte> Magic => "VIGILSN3"u8;
 
     /// <summary>Whether the bytes begin like a snapshot in this format; they may still be corrupt.</summary>
-    internal static bool Begins(ReadOnlySpan<byte> bytes) => bytes.StartsWith(Magic);
+    internal static bool Begins(ReadOnlySpan<byte> bytes) => HasEpochs(bytes) || bytes.StartsWith("VIGILSN2"u8);
+
+    /// <summary>Whether the snapshot that begins with these bytes lists its epochs.</summary>
+    internal static bool HasEpochs(ReadOnlySpan<byte> bytes) => bytes.StartsWith(Magic);
 
     /// <summary>Computes the size of the serialized snapshot, in bytes.</summary>
     public static long SizeOf(StoreSnapshot snapshot) => Measure(snapshot).Bytes;
@@ -119,6 +126,7 @@ internal static class SnapshotFormat
         var (count, bytes) = snapshot.Measured ?? snapshot.Stream.Aggregate(
             (Count: 0L, Bytes: 0L), static (sum, change) => (sum.Count + 1, sum.Bytes + change.Kv.SizeBytes));
         bytes += HeaderBytes + ((long)LeaseBytes * snapshot.Leases.Count) + (count * (9 + PairBytes));
+        bytes += CountBytes + ((long)EpochBytes * snapshot.Metadata.Timeline.Epochs.Length);
         return (count, (bytes + SumBytes + Alignment - 1) / Alignment * Alignment);
     }
 
@@ -130,6 +138,14 @@ internal static class SnapshotFormat
         Write(buffer, snapshot.Leases.Count);
         Write(buffer, events);
         Write(buffer, snapshot.Grants);
+        Write(buffer, snapshot.Metadata.Timeline.Epochs.Length);
+        foreach (var epoch in snapshot.Metadata.Timeline.Epochs)
+        {
+            Write(buffer, epoch.Id);
+            Write(buffer, epoch.Previous);
+            Write(buffer, epoch.First);
+            Write(buffer, epoch.Doubted);
+        }
     }
 
     /// <summary>Writes one lease or event in each step, and returns the number of bytes in the buffer.</summary>

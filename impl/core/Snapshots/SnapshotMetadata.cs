@@ -6,4 +6,8 @@ namespace Vigil.Core;
 /// <param name="Leases">The leases that existed.</param>
 /// <param name="Grants">The number of leases that were ever granted.</param>
 internal readonly record struct SnapshotMetadata(
-    long Revision, long CompactRevision, IReadOnlyList<LeaseInfo> Leases, long Grants);
+    long Revision, long CompactRevision, IReadOnlyList<LeaseInfo> Leases, long Grants)
+{
+    /// <summary>The epochs that have written the revisions.</summary>
+    public Timeline Timeline { get => field ?? Timeline.Empty; init; }
+}

@@ -17,6 +17,10 @@ internal sealed class SnapshotReader(long length, Action<Event> onEvent)
     private const int MaxItemBytes = 2_000_000_000;
 
     private readonly RowList<Lease> _leases = [];
+    private readonly List<Epoch> _epochs = [];
+
+    /// <summary>Null until it is known.</summary>
+    private long? _epochCount;
     private long _events;
     private Event? _last;
 
@@ -34,7 +38,8 @@ internal sealed class SnapshotReader(long length, Action<Event> onEvent)
 
     /// <summary>Whether everything that counts was read; only zeros and the checksum follow.</summary>
     private bool IsComplete =>
-        _header is { } header && _leases.Count == header.Leases && _events == header.Events;
+        _header is { } header && _epochs.Count == _epochCount && _leases.Count == header.Leases
+        && _events == header.Events;
 
     /// <summary>Reads the next part.</summary>
     public void Add(ReadOnlySpan<byte> part)
@@ -103,6 +108,9 @@ internal sealed class SnapshotReader(long length, Action<Event> onEvent)
 
         return _header is { } header && IsComplete
             ? new SnapshotMetadata(header.Revision, header.Compacted, new LeaseList(_leases), header.Grants)
+            {
+                Timeline = new([.. _epochs]),
+            }
             : throw new InvalidDataException(_trouble ?? "The snapshot ends in the middle of an entry.");
     }
 
@@ -127,6 +135,11 @@ internal sealed class SnapshotReader(long length, Action<Event> onEvent)
         if (_header is not { } header)
         {
             return SnapshotFormat.HeaderBytes;
+        }
+
+        if (_epochs.Count != _epochCount)
+        {
+            return _epochCount is null ? SnapshotFormat.CountBytes : SnapshotFormat.EpochBytes;
         }
 
         if (_leases.Count < header.Leases)
@@ -156,6 +169,15 @@ internal sealed class SnapshotReader(long length, Action<Event> onEvent)
             _trouble = SnapshotFormat.Begins(bytes) ? null : SnapshotFormat.Foreign;
             item.Skip(8);
             _header = (item.Number(), item.Number(), item.Number(), item.Number(), item.Number());
+            _epochCount = SnapshotFormat.HasEpochs(bytes) ? null : 0;
+        }
+        else if (_epochCount is null)
+        {
+            _epochCount = item.Number();
+        }
+        else if (_epochs.Count != _epochCount)
+        {
+            _epochs.Add(new Epoch(item.Number(), item.Number(), item.Number(), item.Number()));
         }
         else if (_leases.Count < header.Leases)
         {

@@ -16,7 +16,12 @@ internal static class StoreLoader
     public static Keyspace Load(Manifest manifest, StoreScale scale)
     {
         var metadata = manifest.Metadata;
-        var keyspace = new Keyspace(scale, metadata.Revision, metadata.CompactRevision);
+        if (!metadata.Timeline.IsValidAt(metadata.Revision))
+        {
+            throw new InvalidDataException($"The snapshot's epochs don't fit its revision {metadata.Revision}.");
+        }
+
+        var keyspace = new Keyspace(scale, metadata.Revision, metadata.CompactRevision, metadata.Timeline);
         foreach (var lease in metadata.Leases)
         {
             keyspace.Leases.Add(Lease.Of(lease));
@@ -38,7 +43,7 @@ internal static class StoreLoader
     private static long LoadVersions(Manifest manifest, Keyspace keyspace)
     {
         var loader = manifest.CreateLoader(keyspace.Keys.Table);
-        var (lastRevision, versionCount) = (0L, manifest.CountVersions());
+        var (lastRevision, maxRevisions) = (0L, (long)manifest.CountVersions() + keyspace.Timeline.Epochs.Length);
         foreach (var segment in manifest.ReadIndexes())
         {
             while (segment.TryRead(out var entry))
@@ -49,7 +54,7 @@ internal static class StoreLoader
                 keyspace.Count(entry);
 
                 // A revision beyond the number of versions follows a gap, which AppendRevisions reports.
-                if (revision >= keyspace.Log.First && revision - keyspace.Log.First <= versionCount)
+                if (revision >= keyspace.Log.First && keyspace.Log.CountBefore(revision) <= maxRevisions)
                 {
                     keyspace.Log.Stage(revision, change);
                 }
@@ -91,11 +96,12 @@ internal static class StoreLoader
             log.AppendStaged();
         }
 
-        while (log.Next <= lastRevision)
+        while (log.Next <= lastRevision || log.FollowsSkip(log.Next))
         {
-            if (log.AppendStaged() == 0)
+            var revision = log.Next;
+            if (log.AppendStaged() == 0 && !log.FollowsSkip(revision))
             {
-                throw new InvalidDataException($"The snapshot has no events for revision {log.Next - 1}.");
+                throw new InvalidDataException($"The snapshot has no events for revision {revision}.");
             }
         }
 

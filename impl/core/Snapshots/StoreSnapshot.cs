@@ -55,7 +55,9 @@ public sealed class StoreSnapshot
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(by, 1);
         var revision = Revision + by;
-        return new StoreSnapshot(Metadata with { Revision = revision, CompactRevision = revision }, Live(revision));
+        var timeline = Metadata.Timeline.With(new Epoch(Id: 0, Revision, revision), revision);
+        return new StoreSnapshot(
+            Metadata with { Revision = revision, CompactRevision = revision, Timeline = timeline }, Live(revision));
     }
 
     /// <summary>Creates a snapshot that reads its values when it is enumerated.</summary>

@@ -70,8 +70,8 @@ internal sealed class HistoryReader(Keyspace keyspace, OpCounts counts, StoreSca
     private bool IsLogSparse(Watcher watcher)
     {
         var (sampled, matched) = (0, 0);
-        var revision = Math.Max(watcher.NextRevision, MvccStore.FirstWriteRevision);
-        for (; revision <= keyspace.CurrentRevision; revision++)
+        var revision = FirstInLog(watcher);
+        for (; revision <= keyspace.CurrentRevision; revision = keyspace.Log.AtOrAfter(revision + 1))
         {
             foreach (var change in keyspace.Log[revision])
             {
@@ -138,12 +138,15 @@ internal sealed class HistoryReader(Keyspace keyspace, OpCounts counts, StoreSca
         }
     }
 
+    /// <remarks>Revision 1 may be requested, but has no changes.</remarks>
+    private long FirstInLog(Watcher watcher) =>
+        keyspace.Log.AtOrAfter(Math.Max(watcher.NextRevision, MvccStore.FirstWriteRevision));
+
     private long ReadLog(Watcher watcher, int maxSteps)
     {
-        // Revision 1 may be requested, but has no changes.
-        var first = Math.Max(watcher.NextRevision, MvccStore.FirstWriteRevision);
+        var first = FirstInLog(watcher);
         var last = Math.Min(keyspace.CurrentRevision, first + maxSteps - 1);
-        for (var revision = first; revision <= last; revision++)
+        for (var revision = first; revision <= last; revision = keyspace.Log.AtOrAfter(revision + 1))
         {
             foreach (var (keyId, sub) in keyspace.Log[revision])
             {

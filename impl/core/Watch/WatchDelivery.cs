@@ -116,6 +116,26 @@ internal sealed class WatchDelivery(StoreLock storeLock, MvccStore mvcc, WatchRe
         }
     }
 
+    /// <summary>Cancels the watchers that have waited for a start revision which was just skipped.</summary>
+    public void CancelSkipped()
+    {
+        foreach (var watcher in registry.Streams.SelectMany(static stream => stream.Watchers.Values))
+        {
+            if (watcher.State != WatcherState.Canceled
+                && mvcc.Keyspace.Timeline.FindSafeStart(watcher.Options.StartRevision) is { } resumed
+                && watcher.NextRevision < resumed)
+            {
+                if (watcher.State == WatcherState.Synced)
+                {
+                    registry.Synced.Remove(watcher);
+                    watcher.FallBehind(watcher.NextRevision);
+                }
+
+                Cancel(watcher, resumed);
+            }
+        }
+    }
+
     private Event WithPrevious(Event change) =>
         mvcc.Keyspace.WithPrevious(change, Math.Min(options.BufferBytesMax, options.BuffersBytesMax));
 
@@ -299,11 +319,16 @@ internal sealed class WatchDelivery(StoreLock storeLock, MvccStore mvcc, WatchRe
         var compacted = mvcc.CompactRevision;
         if (watcher.IsBehind && watcher.NextRevision < compacted)
         {
-            watcher.BecomeCanceled(compacted);
-            CanceledTotal++;
-            watcher.Stream.Enqueue(watcher);
-            registry.PromiseDeferredProgress(watcher.Stream);
-            storeLock.Signal(watcher.Stream);
+            Cancel(watcher, compacted);
         }
+    }
+
+    private void Cancel(Watcher watcher, long compacted)
+    {
+        watcher.BecomeCanceled(compacted);
+        CanceledTotal++;
+        watcher.Stream.Enqueue(watcher);
+        registry.PromiseDeferredProgress(watcher.Stream);
+        storeLock.Signal(watcher.Stream);
     }
 }

@@ -234,6 +234,11 @@ internal sealed class WatchRegistry(StoreLock storeLock, MvccStore mvcc, StoreOp
             // Compacted already. For watchers that fall below a later compaction, see WatchDelivery.
             watcher.BecomeCanceled(compacted);
         }
+        else if (mvcc.Keyspace.Timeline.FindSafeStart(start) is { } resumed)
+        {
+            // The client may have seen revisions that were lost.
+            watcher.BecomeCanceled(resumed);
+        }
         else if (start > mvcc.CurrentRevision)
         {
             // Also if it starts in the future: Notify skips events below the watcher's next revision.

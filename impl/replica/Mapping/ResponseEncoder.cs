@@ -70,11 +70,12 @@ internal static class ResponseEncoder
         writer.WriteNumber(ResponseHeader.MemberIdFieldNumber, Signed(header.MemberId));
         writer.WriteNumber(ResponseHeader.RevisionFieldNumber, header.Revision);
         writer.WriteNumber(ResponseHeader.RaftTermFieldNumber, Signed(header.RaftTerm));
+        writer.WriteNumber(ResponseHeader.EpochFieldNumber, header.Epoch);
     }
 
     private static int SizeOf(ResponseHeader header) =>
         SizeOfNumber(Signed(header.ClusterId)) + SizeOfNumber(Signed(header.MemberId))
-        + SizeOfNumber(header.Revision) + SizeOfNumber(Signed(header.RaftTerm));
+        + SizeOfNumber(header.Revision) + SizeOfNumber(Signed(header.RaftTerm)) + SizeOfNumber(header.Epoch);
 
     private static int SizeOf(Core.Event change, bool withPrevious) =>
         SizeOfNumber((long)change.Type) + SizeOfMessage(SizeOf(new PairView(change.Kv)))

@@ -103,6 +103,7 @@ internal sealed class LocalMember
         MemberId = Identity.MemberId,
         RaftTerm = (ulong)Cluster.Term,
         Revision = revision,
+        Epoch = Store.Timeline.EpochOf(revision),
     };
 
     /// <summary>

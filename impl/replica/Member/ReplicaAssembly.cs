@@ -66,6 +66,12 @@ internal class ReplicaAssembly : IDisposable
             },
             log.Recovered,
             log.Node.Within(seams.Memory.Plan).Within(log.Storage.Space)));
+        if (log is null)
+        {
+            var sequence = new BootUniqueIds(seams.Time, seams.Entropy, "store.epoch").Next();
+            store.BeginEpoch(NewHistory.EpochOf(identity.MemberId, unchecked((ulong)sequence)));
+        }
+
         _supervisor = new Supervisor(seams.Spawner, seams.OnFault);
         ICluster cluster = Node is null ? new MemoryCluster(store, lessor, identity, alarms, auth) : Node;
         Tokens = options.CreateTokens?.Invoke(auth, cluster) ?? new SimpleTokenProvider(auth, cluster, seams.Entropy);

@@ -13,7 +13,7 @@ internal static class Versions
     /// added that older builds would skip; such entries may be proposed once <c>Membership.Version</c> has reached
     /// that version.
     /// </summary>
-    public const int Known = 1;
+    public const int Known = 2;
 
     /// <summary>The cluster version of a server version: as in etcd, without the last number.</summary>
     public static string ClusterOf(string version) => version[..version.LastIndexOf('.')];

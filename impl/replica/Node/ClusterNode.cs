@@ -72,7 +72,10 @@ internal sealed class ClusterNode : ICluster
         _supervisor = new Supervisor(parts.Spawner, parts.OnFault);
         _watch = new LoopWatchdog(parts.Time, options.StallTimeout);
         _leadership = new Leadership(_raft, options, _leaderless, parts.Time);
-        _proposals = new Proposals(Id, _raft, parts, options, _waiters, _mailbox);
+        _proposals = new Proposals(Id, _raft, parts, options, _waiters, _mailbox)
+        {
+            IsRestored = () => _machine.IsRestored,
+        };
         _reads = new Reads(_raft, _machine, parts, options, _waiters, _mailbox, _watch);
         _snapshots = new SnapshotSaver(_raft, _machine, parts.Storage, options, _mailbox, _supervisor, parts.Time);
         if (recovered.Snapshot is { } begun)

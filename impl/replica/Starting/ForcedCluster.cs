@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Vigil.Api.Peers;
 using Vigil.Raft;
+using Vigil.Seams;
 using Vigil.Server.Hosting;
 using Vigil.Storage;
 
@@ -44,11 +45,27 @@ internal sealed class ForcedCluster
     /// <summary>The ids of the members that will be removed.</summary>
     public IReadOnlyList<ulong> Others => [.. _members.Keys.Where(id => id != _self)];
 
+    /// <summary>Creates the entry that skips the revisions which only the lost members may have had.</summary>
+    public Proposal ProposeSkip(TimeProvider time, IEntropy entropy)
+    {
+        var skip = NewHistory.Propose(time);
+        skip.IsForced = true;
+        skip.Uncommitted = _recovered.Entries.Count(entry => entry.Index > _recovered.HardState.Commit
+            && entry.Kind == EntryKind.Normal && StoreProposal.Is(entry.Data));
+        var sequence = new BootUniqueIds(time, entropy, "store.epoch").Next();
+        return new Proposal { Sequence = unchecked((ulong)sequence), Skip = skip };
+    }
+
     /// <summary>Checks that the others are lost or know less, and writes their removal to the log.</summary>
+    /// <param name="storage">The member's log.</param>
+    /// <param name="peers">Asks the other members.</param>
+    /// <param name="skip">See <see cref="ProposeSkip"/>; null if the log is known to have every committed entry.</param>
+    /// <param name="cancellationToken">Stops waiting for the other members.</param>
     /// <returns>What the log has then.</returns>
     /// <exception cref="StartException">See <see cref="CheckAsync"/>.</exception>
     /// <exception cref="IOException">The disk failed.</exception>
-    public async Task<Recovered> ForceAsync(LogStore storage, PeerQuery peers, CancellationToken cancellationToken)
+    public async Task<Recovered> ForceAsync(
+        LogStore storage, PeerQuery peers, Proposal? skip, CancellationToken cancellationToken)
     {
         if (Others.Count == 0)
         {
@@ -64,8 +81,12 @@ internal sealed class ForcedCluster
             .. _ever.Where(id => id != _self).Select(static id => Change(ConfChangeKind.Remove, id)),
         ];
         var term = _recovered.HardState.Term + 1;
-        Entry[] entries =
-            [.. changes.Select((one, i) => new Entry(term, _end.Index + 1 + i, EntryKind.ConfChange, one.Write()))];
+        List<Entry> entries = skip is null ? [] : [new(term, _end.Index + 1, EntryKind.Normal, skip.ToByteArray())];
+        foreach (var change in changes)
+        {
+            entries.Add(new Entry(term, _end.Index + 1 + entries.Count, EntryKind.ConfChange, change.Write()));
+        }
+
         var state = new HardState(term, _self, entries[^1].Index);
         await storage.AppendAsync(state, entries, sync: true);
         return _recovered with { HardState = state, Entries = [.. _recovered.Entries, .. entries] };

@@ -92,9 +92,11 @@ internal sealed class InitialCluster
     /// <summary>The initial state of every member.</summary>
     /// <param name="store">The initial keys.</param>
     /// <param name="auth">The initial users and roles; null for none.</param>
-    public (HardState HardState, Snapshot Snapshot) Founding(Manifest store, AuthSnapshot? auth = null) =>
+    /// <param name="isRestored">Whether the keys are a backup, so that later writes may have been lost.</param>
+    public (HardState HardState, Snapshot Snapshot) Founding(
+        Manifest store, AuthSnapshot? auth = null, bool isRestored = false) =>
         new Founding(_token, [.. Members.Select(member => new Founder(member.Name, member.PeerURLs))])
-            .Begin(store, auth);
+            .Begin(store, auth, isRestored);
 
     /// <exception cref="StartException">The URL can't be a member's address.</exception>
     internal static void CheckUrl(string flag, string url)

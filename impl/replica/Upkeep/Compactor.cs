@@ -99,7 +99,15 @@ internal sealed class Compactor(LocalMember member, ICompactionPolicy policy, Ti
 
     private long? Decide(TimeSpan now)
     {
-        var decided = policy.Decide(now, member.Store.CurrentRevision);
+        var current = member.Store.CurrentRevision;
+        var decided = policy.Decide(now, current);
+        if (policy is RevisionCompaction && decided is { } oldest)
+        {
+            // Skipped revisions don't count, or a restore would compact the history of its backup.
+            var retained = member.Store.Timeline.CountBack(current, current - oldest);
+            decided = retained == oldest || retained > member.Store.CompactRevision ? retained : null;
+        }
+
         return Ages?.FindExpired() is { } expired && expired > Math.Max(decided ?? 0, member.Store.CompactRevision)
             ? expired
             : decided;

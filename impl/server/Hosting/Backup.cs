@@ -111,7 +111,7 @@ internal sealed class Backup
         var first = new byte[Alignment];
         await RandomAccess.ReadAsync(file, first, 0, cancellationToken);
         return SnapshotFormat.Begins(first)
-            ? Read(path, length, RandomAccess.GetLength(file), cancellationToken)
+            ? Read((at, bytes) => ReadParts(path, at, bytes, cancellationToken), length, RandomAccess.GetLength(file))
             : throw new InvalidDataException(
                 "it is not an etcd or Vigil snapshot: specify the file that snapshot save wrote; to import"
                 + " etcd's data directory use vigil migrate");
@@ -131,7 +131,7 @@ internal sealed class Backup
     {
         var store = (await ReadAsync(path, SumCheck.IfPresent, cancellationToken)).Snapshot;
         var last = revision > 0 ? revision : store.Revision;
-        Keyspace.CheckRevision(revision, store.Revision, store.CompactRevision).ThrowIfAny();
+        Keyspace.CheckRevision(revision, store.Revision, store.CompactRevision, store.Metadata.Timeline).ThrowIfAny();
         var hash = new HashResult(store.Revision, StoreHash.Of(store, last), store.CompactRevision, last);
         using var file = File.OpenHandle(path);
         return BoltFile.Open(file) is { } bolt
@@ -151,9 +151,13 @@ internal sealed class Backup
     /// The number of revisions to advance the store by, which also compacts all history before; 0 to leave it
     /// unchanged.
     /// </param>
+    /// <param name="mayHaveLostWrites">
+    /// Whether the source may have had later writes. Without a bump, the new cluster then skips their revisions.
+    /// </param>
     /// <exception cref="InvalidDataException">The file's content is inconsistent.</exception>
     /// <exception cref="StorageException">The directory is not empty.</exception>
-    public async Task RestoreAsync(IDisk disk, InitialCluster cluster, Api.Member member, long bump)
+    public async Task RestoreAsync(
+        IDisk disk, InitialCluster cluster, Api.Member member, long bump, bool mayHaveLostWrites)
     {
         var store = bump > 0 ? Snapshot.Bump(bump) : Snapshot;
         var identity = new StorageIdentity(ClusterIdOf(cluster, bump), member.ID);
@@ -176,7 +180,7 @@ internal sealed class Backup
 
             // No member is created that could not start.
             _ = new WatchableStore().Build(manifest);
-            return cluster.Founding(manifest, Auth);
+            return cluster.Founding(manifest, Auth, isRestored: mayHaveLostWrites && bump == 0);
         }
     }
 
@@ -200,10 +204,10 @@ internal sealed class Backup
         };
     }
 
-    private static Backup Read(string path, long length, long fileLength, CancellationToken cancellationToken)
+    /// <summary>Reads a snapshot of Vigil. The first two parameters are those of <see cref="BackupFormat"/>.</summary>
+    internal static Backup Read(Func<long, long, IEnumerable<ReadOnlyMemory<byte>>> read, long length, long fileLength)
     {
-        var (snapshot, auth) =
-            BackupFormat.Read((offset, bytes) => ReadParts(path, offset, bytes, cancellationToken), length);
+        var (snapshot, auth) = BackupFormat.Read(read, length);
         return new Backup(snapshot)
         {
             Auth = auth,

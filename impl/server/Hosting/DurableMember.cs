@@ -105,7 +105,8 @@ internal sealed class DurableMember : IDisposable
                 if (options.Cluster.ForceNewCluster)
                 {
                     var forced = new ForcedCluster(identity, recovered);
-                    recovered = await forced.ForceAsync(storage, query, cancellationToken);
+                    var skip = forced.ProposeSkip(time, entropy);
+                    recovered = await forced.ForceAsync(storage, query, skip, cancellationToken);
                     forcedOut = forced.Others;
                 }
 

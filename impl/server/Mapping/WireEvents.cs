@@ -20,6 +20,7 @@ internal static class WireEvents
                 wire.Created = true;
                 break;
             case WatchResponseKind.Events:
+                wire.Header.Epoch = response.EpochIn(member.Store);
                 AddEvents(wire, response);
                 break;
             case WatchResponseKind.Progress:
@@ -40,6 +41,10 @@ internal static class WireEvents
 
         return wire;
     }
+
+    /// <summary>The epoch of the last event, after which the client would resume.</summary>
+    public static long EpochIn(this Core.WatchResponse events, WatchableStore store) =>
+        store.Timeline.EpochOf(events.Events.Span[^1].Kv.ModRevision);
 
     private static void AddEvents(Api.WatchResponse wire, Core.WatchResponse response)
     {

@@ -27,6 +27,9 @@ internal static class EtcdBackupFormat
         var last = versions is [.., var newest] ? newest.Version.ModRevision : 1;
         BoltRecord[] bump =
             last < store.Revision ? [BoltRecord.Of([.. NameOf(new Revision(store.Revision, 0)), (byte)'t'], [])] : [];
+
+        // etcd can only reject a watch from a skipped revision if that revision is compacted.
+        var compacted = store.Metadata.Timeline.Skips.Select(static skip => skip.First).Append(store.CompactRevision);
         return BoltWriter.Write(
         [
             ("alarm", []),
@@ -42,7 +45,7 @@ internal static class EtcdBackupFormat
             ("lease", Sorted(store.Leases.Select(RecordOf))),
             ("members", []),
             ("members_removed", []),
-            ("meta", Sorted(MetaOf(store.CompactRevision))),
+            ("meta", Sorted(MetaOf(compacted.Max()))),
         ]);
     }
 

@@ -39,7 +39,13 @@ internal sealed class KvService : KV.KVBase
 
         var memory = CreateMemory(context);
         var range = (await ReadAsync(op, () => _store.Range(op, memory), memory, context)).ValueOrThrow();
-        return range.ToWire(_member.Header(range.Revision));
+        var response = range.ToWire(_member.Header(range.Revision));
+        if (request.Seen is { } seen && _store.Contains(seen.Epoch, seen.Revision) is { } containsSeen)
+        {
+            response.ContainsSeen = containsSeen;
+        }
+
+        return response;
     }
 
     /// <inheritdoc/>

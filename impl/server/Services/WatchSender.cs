@@ -88,7 +88,7 @@ internal sealed class WatchSender(
             return false;
         }
 
-        header.Revision = response.Revision;
+        (header.Revision, header.Epoch) = (response.Revision, response.EpochIn(member.Store));
         var size = ResponseEncoder.SizeOf(response, header);
         if (response.Watch is { Fragment: true } && size > member.Limits.FragmentBytes)
         {

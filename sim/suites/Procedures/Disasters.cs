@@ -168,6 +168,7 @@ internal sealed class Disasters(ModeledCluster cluster)
         {
             survivor.Host?.Kill(isSilent: false);
             survivor.Host?.ForcesNewCluster = true;
+            survivor.Host?.MayLackWrites = true;
             survivor.Host?.Start();
             await cluster.SettleAsync();
             cluster.Require(survivor.Host?.Node?.Members.Count == 1, Law.Reported, $"{survivor.Name} is not alone");

@@ -14,6 +14,12 @@ internal static class ManifestFormat
     {
         var (revision, compacted, leases, grants) = manifest.Metadata;
         yield return new KeptStore { Revision = revision, CompactRevision = compacted, Grants = grants };
+        foreach (var (id, previous, first, doubted) in manifest.Metadata.Timeline.Epochs)
+        {
+            var epoch = new KeptEpoch { Id = id, Previous = previous, First = first, Doubted = doubted };
+            yield return new KeptStore { Epochs = { epoch } };
+        }
+
         var kept = new KeptLease();
         var message = new KeptStore { Leases = { kept } };
         foreach (var lease in LeaseList.RowsOf(leases))
@@ -32,8 +38,13 @@ internal static class ManifestFormat
     /// <param name="store">The manifest without its leases.</param>
     /// <param name="leases">Its leases.</param>
     public static Manifest Read(KeptStore store, LeaseList leases) => new(
-        new SnapshotMetadata(store.Revision, store.CompactRevision, leases, store.Grants),
+        new SnapshotMetadata(store.Revision, store.CompactRevision, leases, store.Grants)
+        {
+            Timeline = new([.. store.Epochs.Select(Read)]),
+        },
         [.. store.Segments.Select(Read)]);
+
+    private static Epoch Read(KeptEpoch kept) => new(kept.Id, kept.Previous, kept.First, kept.Doubted);
 
     private static KeptSegment Write(SegmentState state)
     {

@@ -39,6 +39,12 @@ internal sealed class ReplicatedState(
     /// <summary>The members whose attributes were in the log then, until those entries are applied.</summary>
     private HashSet<ulong> _publishers = [];
 
+    /// <summary>The term in which the store's last epoch began.</summary>
+    private long _epochTerm;
+
+    /// <summary>Whether the state is a backup that has yet to skip revisions. It accepts no command until then.</summary>
+    public bool IsRestored { get; private set; }
+
     /// <summary>The index of the last applied entry. Entries up to it are never applied again.</summary>
     public long Applied { get; private set; }
 
@@ -84,6 +90,18 @@ internal sealed class ReplicatedState(
     public ApplyResult Apply(Entry entry, StoreProposal proposal)
     {
         Follow(entry);
+        if (IsRestored)
+        {
+            return new ApplyResult(default, Refusal: EtcdErrors.LeaderChanged);
+        }
+
+        if (entry.Term > _epochTerm)
+        {
+            // Each start has a new term, so a copy of the directory never continues the epoch of the original.
+            store.BeginEpoch(NewHistory.EpochOf(proposal.Origin, proposal.Sequence));
+            _epochTerm = entry.Term;
+        }
+
         var result = proposal.Term == 0 || proposal.Term == entry.Term
             ? _gate.Apply(proposal.Command, proposal.Who)
             : new ApplyResult(new CommandResult(StoreError.LeaseNotFound, null));
@@ -118,6 +136,16 @@ internal sealed class ReplicatedState(
                 return default;
             case Proposal.CommandOneofCase.Auth:
                 return auth.Apply(proposal.Auth, entry.Index, isOld: IsOld(entry));
+            case Proposal.CommandOneofCase.Skip:
+                if (IsRestored || proposal.Skip.IsForced)
+                {
+                    var first = NewHistory.FirstRevision(proposal.Skip, store.CurrentRevision);
+                    store.BeginEpoch(
+                        NewHistory.EpochOf(proposal.Origin, proposal.Sequence), first, proposal.Skip.Uncommitted);
+                    IsRestored = false;
+                }
+
+                return default;
             case Proposal.CommandOneofCase.None:
             default:
                 throw Invariant.Unreachable("An entry of an unknown kind was applied.");
@@ -201,7 +229,7 @@ internal sealed class ReplicatedState(
         membership.Keep(head);
         head.Alarms.Add(alarms.List(AlarmType.None));
         head.AutomaticAlarms.Add(alarms.ListAutomatic());
-        head.IsCopy = Verification.IsCopy;
+        (head.IsCopy, head.EpochTerm, head.IsRestored) = (Verification.IsCopy, _epochTerm, IsRestored);
         var snapshot = new MemberSnapshot(head, store.Checkpoint(), LeaseCheckpoints.Keep());
         LeaseMemory.ReportNext(snapshot);
         return snapshot;
@@ -261,6 +289,7 @@ internal sealed class ReplicatedState(
             alarms.MarkRecovered();
         }
 
+        (_epochTerm, IsRestored) = (head.EpochTerm > 0 ? head.EpochTerm : snapshot.Term, head.IsRestored);
         membership.Replace(head);
         CheckVersion();
         LeaseCheckpoints.Replace(state.Times, snapshot.Term);

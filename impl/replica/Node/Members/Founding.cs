@@ -25,9 +25,11 @@ internal sealed record Founding(string ClusterToken, IReadOnlyList<Founder> Foun
     /// <summary>The initial state on every founder's disk.</summary>
     /// <param name="store">The initial keys; null for none.</param>
     /// <param name="auth">The initial users and roles; null for none.</param>
-    public (HardState HardState, Snapshot Snapshot) Begin(Manifest? store = null, AuthSnapshot? auth = null)
+    /// <param name="isRestored">Whether the keys are a backup, so that later writes may have been lost.</param>
+    public (HardState HardState, Snapshot Snapshot) Begin(
+        Manifest? store = null, AuthSnapshot? auth = null, bool isRestored = false)
     {
-        var head = new MemberState { Applied = 1, Auth = auth };
+        var head = new MemberState { Applied = 1, Auth = auth, IsRestored = isRestored };
         foreach (var founder in Founders)
         {
             var member = new Api.Member { ID = IdOf(founder), Name = founder.Name };

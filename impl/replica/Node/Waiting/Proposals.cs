@@ -20,6 +20,7 @@ internal sealed class Proposals
     private readonly Waiters _waiters;
     private readonly Mailbox<INodeMail> _mailbox;
     private readonly BootUniqueIds _sequences;
+    private readonly TimeProvider _time;
 
     /// <summary>Proposals that were passed to Raft and not applied yet, by sequence.</summary>
     private readonly Dictionary<ulong, PendingProposal> _proposed = [];
@@ -29,6 +30,9 @@ internal sealed class Proposals
 
     /// <summary>The term of the last applied entry.</summary>
     private long _appliedTerm;
+
+    /// <summary>The last term in which this member has proposed to skip revisions.</summary>
+    private long _skipTerm;
     private int _count;
     private long _failed;
 
@@ -50,9 +54,12 @@ internal sealed class Proposals
         _options = options;
         _waiters = waiters;
         _mailbox = mailbox;
-        (_auth, _observer) = (parts.Auth, parts.Observer);
+        (_auth, _observer, _time) = (parts.Auth, parts.Observer, parts.Time);
         _sequences = new BootUniqueIds(parts.Time, parts.Entropy, "node.sequence");
     }
+
+    /// <summary>Gets <see cref="ReplicatedState.IsRestored"/>.</summary>
+    public required Func<bool> IsRestored { get; init; }
 
     /// <summary>The number of waiting proposals.</summary>
     public int Count => Volatile.Read(ref _count);
@@ -127,6 +134,14 @@ internal sealed class Proposals
     /// <summary>Passes the held proposals to Raft, if there is a leader.</summary>
     public void ProposeHeld()
     {
+        if (_raft.Role == RaftRole.Leader && _skipTerm < _raft.Term && IsRestored())
+        {
+            // Before any command. Nobody waits for it: if it is lost, the next leader proposes its own.
+            var skip = NewHistory.Propose(_time);
+            var data = new Proposal { Origin = _origin, Sequence = NextSequence(), Skip = skip }.ToByteArray();
+            _skipTerm = _raft.Propose([data]) ? _raft.Term : _skipTerm;
+        }
+
         if (_held.Count == 0 || _raft.Leader == 0)
         {
             return;

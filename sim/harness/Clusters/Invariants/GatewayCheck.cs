@@ -118,9 +118,26 @@ internal sealed class GatewayCheck(Action<Law, string> fail) : Interceptor
     private void CheckWritten(IMessage response)
     {
         var json = Encoding.UTF8.GetString(JsonFormat.Build(writer => JsonFormat.Write(writer, response)).Span);
-        if (!response.Equals(JsonParser.Default.Parse(json, response.Descriptor)))
+        var expected = response.Descriptor.Parser.ParseFrom(response.ToByteString());
+        ClearOwnFields(expected);
+        if (!expected.Equals(JsonParser.Default.Parse(json, response.Descriptor)))
         {
             fail(Law.Compatible, $"The gateway writes {response.ToText()} as {json}.");
+        }
+    }
+
+    /// <summary>Removes the fields that etcd's JSON doesn't have.</summary>
+    private static void ClearOwnFields(IMessage message)
+    {
+        (message as Api.ResponseHeader)?.Epoch = 0;
+        (message as Api.RangeResponse)?.ClearContainsSeen();
+        var values = message.Descriptor.Fields.InDeclarationOrder().Select(field => field.Accessor.GetValue(message));
+        foreach (var part in values.SelectMany(static value => value as IEnumerable<object> ?? [value]))
+        {
+            if (part is IMessage inner)
+            {
+                ClearOwnFields(inner);
+            }
         }
     }
 

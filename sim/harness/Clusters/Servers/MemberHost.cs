@@ -91,6 +91,10 @@ internal sealed class MemberHost : ServerHost
     /// <summary>Whether its next starts have <c>--force-new-cluster</c>, until that has succeeded.</summary>
     public bool ForcesNewCluster { get; set; }
 
+    /// <summary>Whether a forced start skips revisions, as it does in production.</summary>
+    /// <remarks>The linearizability oracle needs consecutive revisions, so its faults force without a loss.</remarks>
+    public bool MayLackWrites { get; set; }
+
     /// <summary>The names of the files of values on the disk.</summary>
     public IReadOnlyList<string> ValueFiles => [.. Disk.Names.Where(name => FileNames.ReadValues(name) is not null)];
 
@@ -411,8 +415,9 @@ internal sealed class MemberHost : ServerHost
                 disk, StorageIdentity, _plan.Storage with { StateReader = MemberSnapshotReader.Create });
             if (ForcesNewCluster)
             {
-                recovered = await new ForcedCluster(StorageIdentity, recovered)
-                    .ForceAsync(opened, Query(ForcedCluster.TimeLimit), CancellationToken.None);
+                var forced = new ForcedCluster(StorageIdentity, recovered);
+                var skip = MayLackWrites ? forced.ProposeSkip(process.Clock, process) : null;
+                recovered = await forced.ForceAsync(opened, Query(ForcedCluster.TimeLimit), skip, default);
                 ForcesNewCluster = false;
             }
 

@@ -12,9 +12,11 @@ internal sealed class SimCluster
     /// <summary>The beginning of the names of the methods that members call on each other.</summary>
     public const string PeerMethods = "/vigil.peerpb.";
 
+    /// <summary>The token from which the IDs of the members and of the cluster are derived.</summary>
+    public const string Token = "simulated";
+
     private readonly Scheduler _scheduler;
     private readonly SimNetwork _network;
-    private readonly ulong _clusterId;
     private readonly List<ServerHost> _servers = [];
     private readonly List<MemberHost> _members = [];
     private int _named;
@@ -31,8 +33,8 @@ internal sealed class SimCluster
 
         Names = [.. Enumerable.Range(0, plan.World.Members).Select(_ => NewName())];
         Founder[] founders = [.. Names.Select(static name => new Founder(name, [MemberConnector.UrlOf(name)]))];
-        var founding = new Founding("simulated", founders);
-        _clusterId = founding.ClusterId;
+        var founding = new Founding(Token, founders);
+        ClusterId = founding.ClusterId;
         foreach (var founder in founders)
         {
             Add(founding.IdOf(founder), founding, hosts: [], founder.Name);
@@ -40,6 +42,9 @@ internal sealed class SimCluster
 
         _members.ForEach(static member => member.Start());
     }
+
+    /// <summary>The ID that the initial members give their cluster; 0 for an in-memory server.</summary>
+    public ulong ClusterId { get; }
 
     /// <summary>The configuration of the servers.</summary>
     public ClusterPlan Plan { get; }
@@ -222,7 +227,7 @@ internal sealed class SimCluster
     private MemberHost Add(ulong id, Founding? founding, IReadOnlyList<Api.Member> hosts, string name)
     {
         var place = _members.Count;
-        var identity = new ServerIdentity(_clusterId, id)
+        var identity = new ServerIdentity(ClusterId, id)
         {
             Name = name,
             PeerUrls = [MemberConnector.UrlOf(name)],

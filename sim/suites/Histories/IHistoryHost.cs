@@ -1,0 +1,38 @@
+using Vigil.Embedded;
+using Vigil.Sim.Engine;
+
+namespace Vigil.Sim.Suites;
+
+/// <summary>A store whose history can be replaced. Each fault ends when the store serves calls again.</summary>
+internal interface IHistoryHost
+{
+    /// <summary>The ways in which a consumer can follow this store.</summary>
+    IReadOnlyList<FollowerKind> Kinds { get; }
+
+    /// <summary>The process in which consumers run. It may end at each fault.</summary>
+    SimProcess Process { get; }
+
+    /// <summary>Starts an empty store.</summary>
+    Task StartAsync();
+
+    /// <summary>Makes calls that no fault affects.</summary>
+    Task CallAsync(Func<VigilStore, Task> call);
+
+    /// <summary>Follows the watched keys until the token is canceled.</summary>
+    Task FollowAsync(HistoryConsumer consumer, CancellationToken stop);
+
+    /// <summary>Keeps consumers from reaching the store, if they use a network.</summary>
+    void Disconnect(bool isDisconnected);
+
+    /// <summary>Saves a backup, and returns the fault that restores it.</summary>
+    Task<Func<Task>> BackUpAsync();
+
+    /// <summary>Copies the directories of the running store, and returns the fault that copies them back.</summary>
+    Func<Task> Copy();
+
+    /// <summary>Starts the store again without its directories.</summary>
+    Task DeleteAsync();
+
+    /// <summary>Stops or kills the store, and starts it again.</summary>
+    Task RestartAsync();
+}
