@@ -25,6 +25,9 @@ public sealed class EmbeddedProperties
     public void Retention_bounds_history_and_disk_use() => SuiteCatalog.Embedded.Check(20, "Retention");
 
     [Fact]
+    public void A_lease_ends_at_its_deadline_across_restarts() => SuiteCatalog.Embedded.Check(100, "Leases");
+
+    [Fact]
     public void Retention_waits_for_readers_within_a_bound() => SuiteCatalog.Embedded.Check(40, "Readers");
 
     [Fact]
@@ -35,6 +38,7 @@ public sealed class EmbeddedProperties
     [InlineData("Full")]
     [InlineData("SharedDisk")]
     [InlineData("Retention")]
+    [InlineData("Leases")]
     [InlineData("Readers")]
     [InlineData("Remote")]
     public void The_scope_passes_a_long_search(string scope) => SuiteCatalog.Embedded.Check(3_000, scope);

@@ -153,6 +153,7 @@ internal static class SuiteCatalog
             ["Full"] = static world => new FullStoreTest(world).RunAsync(),
             ["SharedDisk"] = static world => new SharedDiskTest(world).RunAsync(),
             ["Retention"] = static world => new RetentionTest(world).RunAsync(),
+            ["Leases"] = static world => new LeaseLifeTest(world).RunAsync(),
             ["Readers"] = static world => new ReaderTest(world).RunAsync(),
             ["Remote"] = RemoteStoreTest.RunAsync,
         },

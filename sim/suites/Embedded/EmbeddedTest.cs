@@ -9,13 +9,14 @@ internal static class EmbeddedTest
     private static readonly WorkloadProfile Scope = WorkloadProfiles.Server.Densely();
 
     /// <summary>Runs one execution.</summary>
-    public static Task RunAsync(SimWorld world) => world.Choose("test", 20) switch
+    public static Task RunAsync(SimWorld world) => world.Choose("test", 21) switch
     {
         < 15 => RunWorkloadAsync(world),
         15 => new ReaderTest(world).RunAsync(),
         16 => new SharedDiskTest(world).RunAsync(),
         17 => RemoteStoreTest.RunAsync(world),
         18 => new RetentionTest(world).RunAsync(),
+        20 => new LeaseLifeTest(world).RunAsync(),
         _ => new FullStoreTest(world).RunAsync(),
     };
 

@@ -95,7 +95,7 @@ internal sealed class LongLivedStore(
     public async Task BackUpAsync(Func<Task> compact)
     {
         var target = new DiskImage("backup");
-        var backup = StoreBackup.WriteAsync(App.Member, new SimDisk(App.Process, target), default).AsTask();
+        var backup = App.BackUpAsync(target);
         await Task.WhenAll(backup, compact());
         target.Crash(world.Scheduler.Choices);
         await CheckReadOnlyAsync(target);

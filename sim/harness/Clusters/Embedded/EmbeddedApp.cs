@@ -47,7 +47,7 @@ internal sealed class EmbeddedApp(Scheduler scheduler, WorldOptions world, Actio
     public Exception? OpenFailure { get; private set; }
 
     /// <summary>The member behind <see cref="Store"/>.</summary>
-    public LocalMember Member => _engine?.Member ?? throw new InvalidOperationException("The store is not open.");
+    public LocalMember Member => Engine.Member;
 
     /// <summary>The statistics of the current store.</summary>
     public StoreStats Stats => (_engine?.Store ?? new WatchableStore()).ReadStats();
@@ -76,6 +76,9 @@ internal sealed class EmbeddedApp(Scheduler scheduler, WorldOptions world, Actio
             }
         });
     }
+
+    /// <summary>Copies the open store to an empty disk.</summary>
+    public Task BackUpAsync(DiskImage target) => Engine.BackupAsync(new SimDisk(Process, target), default);
 
     /// <summary>Cuts the power. The disk keeps any part of what was not flushed.</summary>
     public void Crash()
@@ -108,6 +111,8 @@ internal sealed class EmbeddedApp(Scheduler scheduler, WorldOptions world, Actio
         IOException => HasDiskFailed,
         _ => false,
     };
+
+    private StoreEngine Engine => _engine ?? throw new InvalidOperationException("The store is not open.");
 
     private bool HasDiskFailed => Disk.Refused > _diskErrorsAtStart;
 
