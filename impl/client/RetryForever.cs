@@ -1,5 +1,4 @@
 using Vigil.Api;
-using Vigil.Client.Leases;
 
 namespace Vigil.Client;
 
@@ -11,7 +10,7 @@ namespace Vigil.Client;
 /// Only for idempotent requests. A canceled request throws an <see cref="OperationCanceledException"/>, and may have
 /// been applied.
 /// </remarks>
-internal sealed class RetryForever(Requests requests, LeaseKeeper leases)
+internal sealed class RetryForever(Requests requests)
 {
     public Task<RangeResponse> GetAsync(RangeRequest request, CancellationToken cancellationToken) =>
         requests.RepeatAsync(
@@ -26,8 +25,4 @@ internal sealed class RetryForever(Requests requests, LeaseKeeper leases)
             new LeaseRevokeRequest { ID = leaseId },
             static (endpoint, revoke, options) => endpoint.Lease.LeaseRevokeAsync(revoke, options),
             cancellationToken);
-
-    /// <returns>The response, and the time at which the successful attempt began.</returns>
-    public Task<(LeaseKeepAliveResponse Answer, long Since)> RenewLeaseAsync(
-        long leaseId, CancellationToken cancellationToken) => leases.RepeatAsync(leaseId, cancellationToken);
 }

@@ -1,4 +1,5 @@
 using Vigil.Api;
+using Vigil.Client.Leases;
 using Vigil.Seams;
 
 namespace Vigil.Client;
@@ -6,6 +7,26 @@ namespace Vigil.Client;
 /// <content>Leases, whose keys are deleted unless the lease is kept alive.</content>
 public sealed partial class VigilClient
 {
+    /// <summary>Renews and releases the leases of this client.</summary>
+    internal ClientLeaseIssuer LeaseIssuer => new(this, _leases, _ending.Token);
+
+    /// <summary>Grants a lease, and renews it in the background until it is lost or you dispose it.</summary>
+    /// <param name="timeToLive">
+    /// The requested time to live (TTL), which must be positive and is rounded up to whole seconds. The server can
+    /// grant a longer TTL.
+    /// </param>
+    /// <param name="cancellationToken">A token that cancels the grant. It has no effect on the renewals.</param>
+    /// <returns>The lease. Dispose it to revoke the lease.</returns>
+    /// <exception cref="Grpc.Core.RpcException">No server granted the lease. You can retry the call.</exception>
+    public Task<LeaseHandle> HoldLeaseAsync(TimeSpan timeToLive, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(timeToLive, TimeSpan.Zero);
+        var since = _time.GetTimestamp();
+        return CallerContext.SelectAsync(
+            GrantLeaseAsync(timeToLive, cancellationToken),
+            grant => new LeaseHandle(LeaseIssuer, grant.ID, grant.TTL, since));
+    }
+
     /// <summary>Grants a lease. The keys attached to a lease are deleted when the lease expires.</summary>
     /// <param name="timeToLive">
     /// The requested time to live (TTL), which is rounded up to whole seconds. The server can grant a longer TTL. The
@@ -75,7 +96,8 @@ public sealed partial class VigilClient
     /// <summary>Keeps a lease alive for as long as you enumerate the returned sequence.</summary>
     /// <remarks>
     /// The client renews the lease each time a third of its time to live (TTL) has passed. All lease renewals of a
-    /// client share one stream. If that stream fails, the client opens a new stream to the next server.
+    /// client share one stream. If that stream fails, the client opens a new stream to the next server. The lease isn't
+    /// renewed while the body of your loop runs. To renew in the background, call <see cref="HoldLeaseAsync"/>.
     /// </remarks>
     /// <returns>
     /// The response to each renewal. The sequence ends after a response with a TTL of 0, which means that the lease has
@@ -93,5 +115,5 @@ public sealed partial class VigilClient
         long leaseId,
         CancellationToken cancellationToken = default) =>
         new CallerStream<LeaseKeepAliveResponse>(
-            token => _leases.KeepAsync(leaseId, token), cancellationToken);
+            token => _leases.KeepAsync(LeaseIssuer, leaseId, token), cancellationToken);
 }

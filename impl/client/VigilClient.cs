@@ -143,7 +143,7 @@ public sealed partial class VigilClient : IAsyncDisposable, IDisposable
         _requests = new Requests(_endpoints, options, _headers, time, _backoff, WatchStarts);
         _streams = new ServerStreams(_endpoints, _headers, options.AttemptsMax, WatchStarts);
         _leases = new LeaseKeeper(_endpoints, options, _headers, time, _backoff);
-        RetryForever = new RetryForever(_requests, _leases);
+        RetryForever = new RetryForever(_requests);
         if (options.MergeWatches)
         {
             ArgumentNullException.ThrowIfNull(spawner);

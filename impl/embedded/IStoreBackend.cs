@@ -1,3 +1,4 @@
+using Vigil.Client.Leases;
 using Vigil.Core;
 
 namespace Vigil.Embedded;
@@ -9,6 +10,8 @@ internal interface IStoreBackend : IAsyncDisposable
     long CurrentRevision { get; }
 
     long CompactRevision { get; }
+
+    ILeaseIssuer LeaseIssuer { get; }
 
     /// <summary>Throws if the token was canceled or the store has closed.</summary>
     void ThrowIfEnded(CancellationToken cancellationToken);

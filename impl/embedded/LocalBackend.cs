@@ -1,19 +1,18 @@
-using System.Runtime.CompilerServices;
+using Vigil.Client.Leases;
 using Vigil.Core;
-using Vigil.Seams;
 
 namespace Vigil.Embedded;
 
 /// <summary>Runs the requests of a <see cref="VigilStore"/> in this process.</summary>
 internal sealed class LocalBackend(StoreEngine engine) : IStoreBackend
 {
-    private const int RenewalsPerTimeToLive = 3;
-
     public StoreEngine Engine => engine;
 
     public long CurrentRevision => engine.Store.CurrentRevision;
 
     public long CompactRevision => engine.Store.CompactRevision;
+
+    public ILeaseIssuer LeaseIssuer => new LocalLeaseIssuer(this);
 
     public void ThrowIfEnded(CancellationToken cancellationToken) => engine.ThrowIfEnded(cancellationToken);
 
@@ -74,6 +73,9 @@ internal sealed class LocalBackend(StoreEngine engine) : IStoreBackend
                     {
                         var command = new GrantLeaseCommand(member.Lessor.DrawId(), seconds);
                         var lease = (await engine.WriteAsync<LeaseGrantResult>(command, cancellationToken)).Lease;
+
+                        // A grant has no date in the WAL, but a renewal has.
+                        await member.Cluster.KeepAliveAsync(lease.Id, cancellationToken);
                         return lease with { RemainingSeconds = lease.Seconds };
                     }
                     catch (StoreException e) when (e.Error == StoreError.LeaseExists)
@@ -103,32 +105,9 @@ internal sealed class LocalBackend(StoreEngine engine) : IStoreBackend
             },
             cancellationToken);
 
-    public async IAsyncEnumerable<TimeSpan> KeepLeaseAliveAsync(
-        long leaseId, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, engine.Closed);
-        var time = engine.Options.TimeProvider;
-        while (true)
-        {
-            var renewedAt = time.GetTimestamp();
-            var timeToLive = await KeepLeaseAliveOnceAsync(leaseId, cancellationToken);
-            yield return timeToLive;
-            if (timeToLive == TimeSpan.Zero)
-            {
-                yield break;
-            }
-
-            try
-            {
-                var pause = (timeToLive / RenewalsPerTimeToLive) - time.GetElapsedTime(renewedAt);
-                await LongTimers.DelayAsync(pause > TimeSpan.Zero ? pause : TimeSpan.Zero, time, ending.Token);
-            }
-            catch (OperationCanceledException) when (engine.IsClosed)
-            {
-                throw engine.ClosedException();
-            }
-        }
-    }
+    public IAsyncEnumerable<TimeSpan> KeepLeaseAliveAsync(long leaseId, CancellationToken cancellationToken) =>
+        LeaseTerm.KeepAsync(LeaseIssuer, leaseId, static loss => new IOException(loss.Message, loss), cancellationToken)
+            .Select(static renewal => TimeSpan.FromSeconds(renewal.TTL));
 
     public ValueTask DisposeAsync() => engine.DisposeAsync();
 

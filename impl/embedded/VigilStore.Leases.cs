@@ -6,6 +6,23 @@ namespace Vigil.Embedded;
 /// <content>Leases.</content>
 public sealed partial class VigilStore
 {
+    /// <summary>Grants a lease, and renews it in the background until it is lost or you dispose it.</summary>
+    /// <param name="timeToLive">
+    /// The time to live, as for <see cref="GrantLeaseAsync"/>. It is the longest time for which the lease's keys
+    /// outlive this process, and for which an outage goes unnoticed.
+    /// </param>
+    /// <param name="cancellationToken">A token that cancels the grant. It has no effect on the renewals.</param>
+    /// <returns>The lease. Dispose it before the store, to revoke the lease.</returns>
+    /// <exception cref="StoreException">The time to live exceeds 9,000,000,000 seconds.</exception>
+    public Task<LeaseHandle> HoldLeaseAsync(TimeSpan timeToLive, CancellationToken cancellationToken = default)
+    {
+        var issuer = _backend.LeaseIssuer;
+        var since = issuer.Time.GetTimestamp();
+        return CallerContext.SelectAsync(
+            GrantLeaseAsync(timeToLive, cancellationToken),
+            lease => new LeaseHandle(issuer, lease.Id, lease.Seconds, since));
+    }
+
     /// <summary>Grants a lease. When the lease expires, the keys that you put with its ID are deleted.</summary>
     /// <param name="timeToLive">
     /// The time to live, which must be greater than zero. It is rounded up to whole seconds, and to at least two
@@ -14,7 +31,7 @@ public sealed partial class VigilStore
     /// <param name="cancellationToken">
     /// A token that cancels the wait. The lease may still be granted, in which case it expires normally.
     /// </param>
-    /// <remarks>A lease's time to live does not run down while a durable store is closed.</remarks>
+    /// <remarks>A lease's time to live also runs down while a durable store is closed.</remarks>
     /// <exception cref="StoreException">The time to live exceeds 9,000,000,000 seconds.</exception>
     public Task<LeaseInfo> GrantLeaseAsync(TimeSpan timeToLive, CancellationToken cancellationToken = default)
     {
@@ -47,8 +64,11 @@ public sealed partial class VigilStore
     /// A sequence that contains the time to live after each renewal. If the lease has expired or does not exist, the
     /// sequence yields zero and ends.
     /// </returns>
-    /// <remarks>The lease is renewed whenever a third of its time to live has passed.</remarks>
-    /// <exception cref="IOException">The server has not renewed the lease within its time to live.</exception>
+    /// <remarks>
+    /// The lease is renewed whenever a third of its time to live has passed, but not while the body of your loop runs.
+    /// To renew in the background, call <see cref="HoldLeaseAsync"/>.
+    /// </remarks>
+    /// <exception cref="IOException">No renewal has succeeded within the time to live.</exception>
     public IAsyncEnumerable<TimeSpan> KeepLeaseAliveAsync(
         long leaseId, CancellationToken cancellationToken = default) =>
         new CallerStream<TimeSpan>(token => _backend.KeepLeaseAliveAsync(leaseId, token), cancellationToken);

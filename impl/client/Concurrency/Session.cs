@@ -28,19 +28,13 @@ namespace Vigil.Client.Concurrency;
 public sealed class Session : IAsyncDisposable
 {
     private readonly SessionOptions _options;
-    private readonly CancellationTokenSource _closing = new();
-    private readonly CancellationTokenSource _lost = new();
+    private readonly LeaseHandle _lease;
     private readonly CancellationTokenSource _closed = new();
     private readonly Journal _journal;
 
     /// <summary>Guards the fields below.</summary>
     private readonly object _gate = new();
-    private long _since;
-    private TimeSpan _term;
     private long _numbers;
-    private Task _keeping = Task.CompletedTask;
-    private Task? _end;
-    private StoreResetException? _reset;
 
     /// <summary>The cluster that granted the lease, and the revision of the last commit.</summary>
     private StoreMark _store;
@@ -50,11 +44,9 @@ public sealed class Session : IAsyncDisposable
         Client = client;
         LeaseId = grant.ID;
         _options = options;
-        _since = since;
-        _term = TimeSpan.FromSeconds(grant.TTL);
         _store = new StoreMark(grant.Header.ClusterId, Revision: 0);
-        Lost = _lost.Token;
         _journal = new Journal(this, options.JournalPrefix);
+        _lease = new LeaseHandle(client.LeaseIssuer with { Verify = VerifyStoreAsync }, grant.ID, grant.TTL, since);
     }
 
     /// <summary>Gets the client that the session uses. Disposing the session does not dispose the client.</summary>
@@ -65,26 +57,18 @@ public sealed class Session : IAsyncDisposable
 
     /// <summary>Gets a token that is canceled when the session ends for any reason.</summary>
     /// <remarks>Pass the token to work that depends on the session's locks or leadership.</remarks>
-    public CancellationToken Lost { get; }
+    public CancellationToken Lost => _lease.Lost;
 
     /// <summary>Gets a value that indicates whether the session has ended.</summary>
     /// <remarks>
     /// When a suspended process resumes, this property is accurate immediately, whereas <see cref="Lost"/> is canceled
     /// a moment later.
     /// </remarks>
-    public bool IsLost
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return Lost.IsCancellationRequested || Left <= TimeSpan.Zero;
-            }
-        }
-    }
+    public bool IsLost => _lease.IsLost;
 
-    /// <summary>The minimum remaining time of the lease; requires the lock.</summary>
-    private TimeSpan Left => _term - Client.Time.GetElapsedTime(_since);
+    /// <summary>Gets the reason why the session has ended.</summary>
+    /// <value><see langword="null"/> while the session is open, and if you disposed it before any loss.</value>
+    public LeaseLostException? LossCause => _lease.LossCause;
 
     /// <summary>Opens a session with the default time to live of one minute.</summary>
     /// <inheritdoc cref="OpenAsync(VigilClient, SessionOptions, CancellationToken)"/>
@@ -145,10 +129,7 @@ public sealed class Session : IAsyncDisposable
     {
         using (CallerContext.Leave())
         {
-            lock (_gate)
-            {
-                return new ValueTask(_end ??= EndAsync());
-            }
+            return new ValueTask(EndAsync());
         }
     }
 
@@ -205,21 +186,13 @@ public sealed class Session : IAsyncDisposable
 
     /// <summary>Ends the session because the store may no longer have its keys, even if the lease exists.</summary>
     /// <param name="cause">The reset, which later calls report; null if the cause is unknown.</param>
-    internal void Lose(StoreResetException? cause)
-    {
-        lock (_gate)
-        {
-            _reset ??= cause;
-        }
-
-        _lost.Cancel();
-        _closing.Cancel();
-    }
+    internal void Lose(StoreResetException? cause) =>
+        _lease.Lose(LeaseLostException.For(LeaseId, "belongs to a store that lost keys of the session", cause));
 
     internal SessionLostException LostBy(Exception? cause) => new(
         $"The session with lease {LeaseId:x} has ended, and other clients may now hold its locks. Open a new session,"
         + " and acquire the locks again.",
-        _reset ?? cause);
+        LossCause?.InnerException as StoreResetException ?? LossCause ?? cause);
 
     /// <summary>Creates the exception for a key of this session that no longer exists.</summary>
     internal SessionLostException LostKey(ByteString key) => IsLost
@@ -276,119 +249,33 @@ public sealed class Session : IAsyncDisposable
         // Taken before the request: the lease starts later, and so also expires later.
         var since = client.Time.GetTimestamp();
         var grant = await client.GrantLeaseAsync(options.TimeToLive, cancellationToken);
-        var session = new Session(client, options, grant, since);
-        session._keeping = session.KeepAsync();
-        return session;
+        return new Session(client, options, grant, since);
     }
 
-    private async Task KeepAsync()
+    /// <summary>Checks that the store that renewed the lease still has the session's commits.</summary>
+    /// <exception cref="StoreResetException">The store was reset.</exception>
+    private async Task VerifyStoreAsync(ResponseHeader renewal, CancellationToken cancellationToken)
     {
-        try
-        {
-            while (await RenewAsync())
-            {
-            }
-        }
-        finally
-        {
-            _lost.Cancel();
-        }
-    }
-
-    /// <summary>Renews the lease when a third of its time to live has passed.</summary>
-    /// <returns>False when the lease has ended or the session is closing.</returns>
-    private async Task<bool> RenewAsync()
-    {
-        using var term = LongTimers.CancelAfter(ReadLeft(), Client.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(term.Token, _closing.Token);
-        try
-        {
-            await LongTimers.DelayAsync(ReadPause(), Client.Time, either.Token);
-            return await RenewOnceAsync(either.Token);
-        }
-        catch (StoreResetException reset)
-        {
-            Lose(reset);
-            return false;
-        }
-        catch (Exception e) when (IsOver(e))
-        {
-            // The lease expired by the clock, the session was closed, or the server rejected the renewal, for example
-            // because the user lost access. Holders learn it from the Lost token.
-            return false;
-        }
-    }
-
-    private async Task<bool> RenewOnceAsync(CancellationToken cancellationToken)
-    {
-        var store = ReadStoreMark();
-        var (renewal, sent) = await Client.RetryForever.RenewLeaseAsync(LeaseId, cancellationToken);
-        await store.VerifyAsync(renewal.Header, () => ProbeAsync(cancellationToken));
+        StoreMark store;
         lock (_gate)
         {
-            // Once a session has reported that it is lost, it must stay lost.
-            if (renewal.TTL <= 0 || Left <= TimeSpan.Zero)
-            {
-                return false;
-            }
-
-            _since = sent;
-            _term = TimeSpan.FromSeconds(renewal.TTL);
-            return true;
+            store = _store;
         }
-    }
 
-    /// <summary>
-    /// The time until a third of the time to live has passed, counted from when the last renewal was sent.
-    /// </summary>
-    private TimeSpan ReadPause()
-    {
-        lock (_gate)
-        {
-            var pause = (_term / 3) - Client.Time.GetElapsedTime(_since);
-            return pause > TimeSpan.Zero ? pause : TimeSpan.Zero;
-        }
-    }
-
-    private StoreMark ReadStoreMark()
-    {
-        lock (_gate)
-        {
-            return _store;
-        }
-    }
-
-    /// <remarks>Only needed after a commit, which has shown that the user may read the journal.</remarks>
-    private Task<RangeResponse> ProbeAsync(CancellationToken cancellationToken)
-    {
-        var key = StrictUtf8.Encode($"{_options.JournalPrefix}{LeaseId:x}");
-        return Client.RetryForever.GetAsync(StoreMark.Probe(key), cancellationToken);
-    }
-
-    private TimeSpan ReadLeft()
-    {
-        lock (_gate)
-        {
-            return Left > TimeSpan.Zero ? Left : TimeSpan.Zero;
-        }
+        // The probe is only needed after a commit, which has shown that the user may read the journal.
+        var probe = StoreMark.Probe(StrictUtf8.Encode($"{_options.JournalPrefix}{LeaseId:x}"));
+        await store.VerifyAsync(renewal, () => Client.RetryForever.GetAsync(probe, cancellationToken));
     }
 
     private async Task EndAsync()
     {
-        // Leave the lock first: callbacks of the Lost token may use the session.
-        await Task.Yield();
-        _closing.Cancel();
-        await _keeping;
-        using var timeout = LongTimers.CancelAfter(_term, Client.Time);
         try
         {
-            await Client.RetryForever.RevokeLeaseAsync(LeaseId, timeout.Token);
+            await _lease.DisposeAsync();
         }
-        catch (Exception e) when (IsOver(e))
+        finally
         {
-            // The lease has ended already, or will expire since it is no longer renewed.
+            _closed.Cancel();
         }
-
-        _closed.Cancel();
     }
 }

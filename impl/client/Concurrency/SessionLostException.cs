@@ -13,8 +13,7 @@ public sealed class SessionLostException : Exception
     /// <summary>Initializes a new instance of the <see cref="SessionLostException"/> class.</summary>
     /// <param name="message">The message that describes the error and how to recover.</param>
     /// <param name="cause">
-    /// The exception that revealed the end of the session, or <see langword="null"/> if there is none, as when the
-    /// lease expired according to the local clock.
+    /// The exception that revealed the end of the session, or <see langword="null"/> if there is none.
     /// </param>
     public SessionLostException(string message, Exception? cause)
         : base(message, cause)

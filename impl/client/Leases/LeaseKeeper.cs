@@ -14,13 +14,15 @@ internal sealed class LeaseKeeper(
     TimeProvider time,
     Backoff backoff)
 {
-    /// <summary>A longer time to live is as good as infinite; etcd has the same limit.</summary>
-    private const double SecondsMax = 9_000_000_000;
-
     /// <summary>Guards the fields below.</summary>
     private readonly object _gate = new();
     private LeaseStream? _stream;
     private int _users;
+
+    /// <summary>The time in which each server can use up the time-out of one attempt.</summary>
+    public TimeSpan RoundTimeout => options.RequestTimeout == Timeout.InfiniteTimeSpan
+        ? Timeout.InfiniteTimeSpan
+        : TimeSpan.FromSeconds(Math.Min(options.RequestTimeout.TotalSeconds * endpoints.Count, LeaseTerm.SecondsMax));
 
     /// <summary>Renews a lease once; if the stream breaks, on another one.</summary>
     public async Task<LeaseKeepAliveResponse> RenewAsync(long leaseId, CancellationToken cancellationToken)
@@ -68,13 +70,10 @@ internal sealed class LeaseKeeper(
         }
     }
 
-    /// <summary>
-    /// Renews a lease once, retrying for as long as no server can be reached: the time-out limits each attempt, and
-    /// the pauses grow over all of them.
-    /// </summary>
-    /// <returns>The response, and the time at which the successful attempt began.</returns>
+    /// <inheritdoc cref="ILeaseIssuer.RenewAsync"/>
+    /// <remarks>The time-out limits each attempt, and the pauses grow over all of them.</remarks>
     public async Task<(LeaseKeepAliveResponse Answer, long Since)> RepeatAsync(
-        long leaseId, CancellationToken cancellationToken)
+        long leaseId, Action<Exception> onRetry, CancellationToken cancellationToken)
     {
         Enter();
         try
@@ -92,12 +91,12 @@ internal sealed class LeaseKeeper(
                 catch (RpcException e) when (headers.HasExpired(e))
                 {
                     // The next attempt logs in again.
+                    onRetry(e);
                 }
-                catch (Exception e) when (
-                    Refusals.IsTransient(e, endpoints.Count) || Refusals.IsOverload(e)
-                    || either.IsCancellationRequested)
+                catch (Exception e) when (MayPass(e) || either.IsCancellationRequested)
                 {
                     Requests.ThrowIfCanceled(e, cancellationToken);
+                    onRetry(timeout.IsCancellationRequested ? Requests.TimedOut() : e);
                     if (timeout.IsCancellationRequested)
                     {
                         CloseUnresponsive(stream, answers);
@@ -117,67 +116,38 @@ internal sealed class LeaseKeeper(
         }
     }
 
-    /// <summary>Renews a lease whenever a third of its time to live has passed, until it has ended.</summary>
+    /// <summary>Renews a lease for as long as the caller enumerates, and keeps the stream open meanwhile.</summary>
     /// <exception cref="RpcException">No server renewed the lease in time, or a server rejected a renewal.</exception>
     public async IAsyncEnumerable<LeaseKeepAliveResponse> KeepAsync(
-        long leaseId,
-        [EnumeratorCancellation] CancellationToken cancellationToken)
+        ILeaseIssuer issuer, long leaseId, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         Enter();
         try
         {
-            var (since, term) = (0L, TimeSpan.Zero);
-            while (true)
+            await foreach (var renewal in LeaseTerm.KeepAsync(issuer, leaseId, ToUnavailable, cancellationToken))
             {
-                (var renewal, since) = await RenewInTimeAsync(leaseId, since, term, cancellationToken);
-                var received = time.GetTimestamp();
-                term = TimeSpan.FromSeconds(Math.Clamp(renewal.TTL, 0, SecondsMax));
                 yield return renewal;
-                if (term == TimeSpan.Zero)
-                {
-                    yield break;
-                }
-
-                // The time that the consumer took is part of the pause.
-                var pause = (term / 3) - time.GetElapsedTime(received);
-                await LongTimers.DelayAsync(pause > TimeSpan.Zero ? pause : TimeSpan.Zero, time, cancellationToken);
             }
         }
         finally
         {
             Leave();
         }
+
+        static RpcException ToUnavailable(Exception loss) =>
+            new(new Status(StatusCode.Unavailable, loss.Message, loss));
     }
 
-    /// <summary>Renews a lease once, and gives up when the lease may have expired.</summary>
-    /// <param name="leaseId">The lease.</param>
-    /// <param name="since">When the last successful renewal was sent.</param>
-    /// <param name="term">The time to live that this renewal granted; zero if there was none.</param>
-    /// <param name="cancellationToken">Cancels the renewal.</param>
-    private async Task<(LeaseKeepAliveResponse Answer, long Since)> RenewInTimeAsync(
-        long leaseId, long since, TimeSpan term, CancellationToken cancellationToken)
-    {
-        // After a late response or a slow consumer, no time is left, and only a server can tell if the lease exists.
-        var patience = term == TimeSpan.Zero ? RoundTimeout : term;
-        var left = term == TimeSpan.Zero ? TimeSpan.Zero : term - time.GetElapsedTime(since);
-        using var expiry = LongTimers.CancelAfter(left > TimeSpan.Zero ? left : patience, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(expiry.Token, cancellationToken);
-        try
+    /// <summary>Whether another attempt or another server may succeed.</summary>
+    /// <remarks>
+    /// A renewal is idempotent, and giving up loses the lease. So only a verdict on the user or the request is final.
+    /// </remarks>
+    private bool MayPass(Exception failure) => Refusals.IsTransient(failure, endpoints.Count)
+        || (!Refusals.IsFromLearner(failure) && failure is RpcException
         {
-            return await RepeatAsync(leaseId, either.Token);
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            throw LeaseStream.Unavailable(
-                $"No server has renewed lease {leaseId:x} for {patience.TotalSeconds} s, so it may have expired. Stop"
-                + " the work that depends on the lease.");
-        }
-    }
-
-    /// <summary>The time in which each server can use up the time-out of one attempt.</summary>
-    private TimeSpan RoundTimeout => options.RequestTimeout == Timeout.InfiniteTimeSpan
-        ? Timeout.InfiniteTimeSpan
-        : TimeSpan.FromSeconds(Math.Min(options.RequestTimeout.TotalSeconds * endpoints.Count, SecondsMax));
+            StatusCode: not (StatusCode.PermissionDenied or StatusCode.Unauthenticated or StatusCode.InvalidArgument
+                or StatusCode.NotFound or StatusCode.OutOfRange or StatusCode.Unimplemented),
+        });
 
     private void Enter()
     {

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Vigil.Client;
+using Vigil.Client.Leases;
 using Vigil.Core;
 using Vigil.Replica;
 using Vigil.Seams;
@@ -12,6 +13,8 @@ internal sealed class RemoteBackend(RemoteConnection connection) : IStoreBackend
     public long CurrentRevision => Revisions.Latest.Current;
 
     public long CompactRevision => Revisions.Latest.Compacted;
+
+    public ILeaseIssuer LeaseIssuer => new RemoteLeaseIssuer(connection);
 
     private VigilClient Client => connection.Client;
 

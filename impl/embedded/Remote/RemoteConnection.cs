@@ -14,6 +14,9 @@ internal sealed class RemoteConnection(VigilClient client, bool ownsClient) : IA
 
     public KnownRevisions Revisions { get; } = new();
 
+    /// <summary>Canceled when the store is disposed.</summary>
+    public CancellationToken Closed => _closed.Token;
+
     public void ThrowIfEnded(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();

@@ -59,6 +59,12 @@ public sealed class EmbeddedStoreTests
         .Finally(store => store.GetAsync(KeyRange.All))
         .CheckAsync();
 
+    [Simulated(Executions = 20)]
+    public Task Threads_can_hold_leases() => Concurrently.Test(CreateWithLease)
+        .Operation(HoldAndReleaseAsync, "Hold")
+        .WithMaxCalls(before: 0, perThread: 1, after: 0)
+        .CheckAsync();
+
     [Simulated(Executions = 70)]
     public Task A_call_during_disposal_completes_or_is_rejected() => Concurrently.Test(CreateWithLease)
         .Operation(store => store.Dispose())
@@ -154,6 +160,14 @@ public sealed class EmbeddedStoreTests
     private static DiskCapacity CreateDiskCapacity() => new(
         new WatchableStore(),
         new DiskSpace(disk: null!, atomicWriter: null!, new StorageOptions(), static () => (1 << 30, 1 << 30)));
+
+    private static async Task<(bool, bool)> HoldAndReleaseAsync(VigilStore store)
+    {
+        var lease = await store.HoldLeaseAsync(TimeSpan.FromDays(1));
+        var wasLost = lease.IsLost;
+        await lease.DisposeAsync();
+        return (wasLost, await store.GetLeaseAsync(lease.Id) is null);
+    }
 
     private static VigilStore CreateWithLease()
     {

@@ -46,7 +46,8 @@ internal sealed class EmbeddedApiTest(SimWorld world, WorkloadRandom random, Emb
 
     private async Task UseAsync(VigilStore store, EmbeddedApp app)
     {
-        Func<VigilStore, string, string, Task>[] actions = [PutAsync, PutAsync, SwapAsync, DeleteAsync, LeaseAsync];
+        Func<VigilStore, string, string, Task>[] actions =
+            [PutAsync, PutAsync, SwapAsync, DeleteAsync, LeaseAsync, HoldAsync];
         foreach (var _ in world.Repeat("call", 1 + random.Below("calls", 8)))
         {
             await random.OneOf("call", actions)(store, random.OneOf("key", Keys), random.OneOf("text", Texts));
@@ -121,6 +122,21 @@ internal sealed class EmbeddedApiTest(SimWorld world, WorkloadRandom random, Emb
         _model.Remove(key);
     }
 
+    /// <summary>Holds a lease for several times its time to live, and then disposes it or loses it.</summary>
+    private async Task HoldAsync(VigilStore store, string key, string text)
+    {
+        await using var lease = await store.HoldLeaseAsync((2 + random.Below("seconds", 3)) * Second);
+        await store.PutAsync(new PutOp(key, text) { Lease = lease.Id });
+        await world.Delay(random.Below("holds", 10) * Second);
+        Expect(Law.LeaseKept, "a held lease", (false, text), (lease.IsLost, await store.GetStringAsync(key)));
+        var isRevoked = random.Chance("revokes", 50);
+        await (isRevoked ? store.RevokeLeaseAsync(lease.Id) : lease.DisposeAsync().AsTask());
+        await world.Delay(lease.TimeToLive / 2);
+        var signs = (lease.IsLost, lease.Lost.IsCancellationRequested, lease.LossCause is not null);
+        Expect(Law.LeaseEnds, "the signs of a lease's end", (true, true, isRevoked), signs);
+        _model.Remove(key);
+    }
+
     private async Task CheckContentsAsync(VigilStore store)
     {
         foreach (var key in Keys)
@@ -149,6 +165,7 @@ internal sealed class EmbeddedApiTest(SimWorld world, WorkloadRandom random, Emb
     private async Task CheckDisposalAsync(VigilStore store)
     {
         var lease = await store.GrantLeaseAsync(TimeSpan.FromHours(1));
+        await using var held = await store.HoldLeaseAsync(TimeSpan.FromHours(1));
         List<Task> waits =
         [
             store.WatchAsync(KeyRange.All).CountAsync().AsTask(),
@@ -158,6 +175,7 @@ internal sealed class EmbeddedApiTest(SimWorld world, WorkloadRandom random, Emb
         await Task.WhenAll([store.DisposeAsync().AsTask(), store.DisposeAsync().AsTask()]);
         waits.AddRange(store.PutAsync("a", "late"), store.WatchAsync("a").CountAsync().AsTask());
         await world.Delay(Second);
+        Expect(Law.InTime, "the loss of a lease", true, held.LossCause?.InnerException is ObjectDisposedException);
         foreach (var wait in waits)
         {
             var thrown = wait.Exception?.InnerException?.GetType();

@@ -47,7 +47,7 @@ public sealed class FailureTests : IDisposable
             "--endpoints", "http://127.0.0.1:1", "--command-timeout", "1s", "lease", "keep-alive", "123")
             .WaitAsync(_timeout.Token);
         Assert.Equal((0, "lease 0000000000000123 expired or revoked.\n"), (code, output));
-        Assert.StartsWith("Warning: No server has renewed lease 123 for 1 s", errors, StringComparison.Ordinal);
+        Assert.StartsWith("Warning: Lease 123 was not renewed for 1 s", errors, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -68,7 +68,7 @@ public sealed class FailureTests : IDisposable
 
         await host.DisposeAsync();
         Assert.Equal(0, await keeping.WaitAsync(_timeout.Token));
-        Assert.StartsWith($"Warning: No server has renewed lease {lease.ID:x} for 2 s", errors.ToString(), default);
+        Assert.StartsWith($"Warning: Lease {lease.ID:x} was not renewed for 2 s", errors.ToString(), default);
     }
 
     [Fact]

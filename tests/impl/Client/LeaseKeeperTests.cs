@@ -190,7 +190,7 @@ public sealed class LeaseKeeperTests : IDisposable
 
         var failure = await Assert.ThrowsAsync<RpcException>(() => renewing);
         Assert.Equal(StatusCode.Unavailable, failure.StatusCode);
-        Assert.StartsWith($"No server has renewed lease ab for {seconds} s", failure.Status.Detail, default);
+        Assert.StartsWith($"Lease ab was not renewed for {seconds} s", failure.Status.Detail, default);
     }
 
     [Fact]
