@@ -24,8 +24,9 @@ internal sealed class ReadOnlyLog(IDisk disk, IDisposable? held) : IDisposable
     /// <summary>Applies the snapshot and the whole WAL to an empty member, as the only voter would.</summary>
     /// <exception cref="StorageException">There is no store, it is damaged, or it has other members.</exception>
     public async Task LoadAsync(
-        LocalMember member, TimeProvider time, Action<Exception> onDamage, CancellationToken cancellationToken)
+        ReplicaAssembly replica, TimeProvider time, Action<Exception> onDamage, CancellationToken cancellationToken)
     {
+        var member = replica.Member;
         var identity = await LogOpener.IdentityAsync(disk) ?? throw NoStore(Name);
         var (recovery, recovered) = await LogRecovery.StartAsync(disk, identity, Options);
         if (!StandaloneLog.IsAlone(recovered, identity) || recovered.Snapshot is not { } snapshot)
@@ -39,7 +40,7 @@ internal sealed class ReadOnlyLog(IDisk disk, IDisposable? held) : IDisposable
         var state = new ReplicatedState(
             member.Store, member.Lessor, member.Alarms, member.Auth, new(), identity.MemberId, Versions.Known)
         {
-            LeaseCheckpoints = new LeaseCheckpoints(member.Store, TimeSpan.Zero, time),
+            LeaseCheckpoints = new LeaseCheckpoints(member.Store, TimeSpan.Zero, time) { Clock = replica.LeaseClock },
         };
         state.Install(snapshot);
         foreach (var entry in recovered.Entries.Where(entry => entry.Index > snapshot.Index))
@@ -47,6 +48,10 @@ internal sealed class ReadOnlyLog(IDisk disk, IDisposable? held) : IDisposable
             cancellationToken.ThrowIfCancellationRequested();
             Apply(state, entry);
         }
+
+        // The leases have the time with which a writer would continue in its new term.
+        state.LeaseCheckpoints.Follow(state.LeaseCheckpoints.Term + 1);
+        state.LeaseCheckpoints.Limit(member.Lessor);
     }
 
     public void Dispose()

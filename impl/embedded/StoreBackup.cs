@@ -15,10 +15,16 @@ internal static class StoreBackup
     /// <summary>Writes the current state, which is durable when this method returns.</summary>
     /// <returns>The revision of the copy.</returns>
     public static async ValueTask<long> WriteAsync(
-        LocalMember member, IDisk target, CancellationToken cancellationToken)
+        LocalMember member, LeaseClock clock, IDisk target, CancellationToken cancellationToken)
     {
         using var pin = member.Store.Pins.Take();
         var (auth, source) = (member.Auth.Keep(), member.Store.Checkpoint());
+        RowList<KeptTime> times =
+        [
+            .. LeaseList.RowsOf(source.Metadata.Leases).Select(lease =>
+                KeptTime.Of(LeaseCheckpoints.Write(lease, member.Lessor.LeftOf(lease.Id), isExtended: false))),
+        ];
+        var date = times.Count == 0 ? 0 : clock.Now;
         var options = new StorageOptions { FillBytes = 0 };
         using var storage = await LogOpener.CreateAsync(target, StandaloneLog.Identity, BeginAsync, options);
         await target.DeleteAsync(Marker);
@@ -43,7 +49,9 @@ internal static class StoreBackup
 
             var copy = import.End(source.Metadata);
             await files.FlushAsync(copy.Unflushed);
-            return StandaloneLog.Founding.Begin(copy, auth, isRestored: true);
+            var (hardState, snapshot) = StandaloneLog.Founding.Begin(copy, auth, isRestored: true);
+            var state = new MemberSnapshot(MemberSnapshot.Of(snapshot).Head, copy, new(snapshot.Term, times, date));
+            return (hardState, snapshot with { State = state });
         }
     }
 }

@@ -116,7 +116,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         var engine = new StoreEngine(log.Name, log: null, options, environment) { _readOnlyLog = log };
         try
         {
-            await log.LoadAsync(engine.Member, environment.Time, engine.Fail, cancellationToken);
+            await log.LoadAsync(engine._replica, environment.Time, engine.Fail, cancellationToken);
             return engine;
         }
         catch
@@ -157,7 +157,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         ThrowIfEnded(cancellationToken);
         try
         {
-            return await StoreBackup.WriteAsync(Member, target, cancellationToken);
+            return await StoreBackup.WriteAsync(Member, _replica.LeaseClock, target, cancellationToken);
         }
         catch (StorageException) when (IsClosed)
         {
@@ -323,13 +323,13 @@ internal sealed class StoreEngine : IAsyncDisposable
         EndWaits();
         try
         {
-            // Saves the remaining time of the leases.
+            // Records how long the leases have run, in case the next start finds the wall clock behind.
             await (_replica.Node?.HandOverAsync(CancellationToken.None) ?? default);
             await (_failure is null && _isOpen ? _upkeep.CloseAsync() : Task.CompletedTask);
         }
         catch (RpcException e) when (IsCausedByStop(e))
         {
-            // The node has failed. At the next start, the leases continue from their last checkpoint.
+            // The node has failed, and the next start catches up on its work.
         }
         catch (IOException e)
         {

@@ -44,6 +44,7 @@ internal sealed class StoreUpkeep
     /// <summary>Catches up on the work that a killed process, or the time since the last run, has left.</summary>
     public async Task OpenAsync(CancellationToken cancellationToken)
     {
+        await EndExpiredLeasesAsync(cancellationToken);
         await (_compactor?.EvaluateAsync(isStart: true, cancellationToken) ?? Task.CompletedTask);
         await ReclaimAsync(_stepBytes, cancellationToken);
     }
@@ -86,6 +87,19 @@ internal sealed class StoreUpkeep
         if (grownBytes >= _stepBytes && grownBytes - growth.DiskBytes < _stepBytes)
         {
             Member.Supervisor.Run("store.retain", () => KeepUpAsync(grownBytes));
+        }
+    }
+
+    /// <summary>Keeps the first read from finding the keys of leases that expired in a closed store.</summary>
+    /// <remarks>The node may revoke the same leases meanwhile. The second revocation has no effect.</remarks>
+    private async Task EndExpiredLeasesAsync(CancellationToken cancellationToken)
+    {
+        var lessor = Member.Lessor;
+        var expired = Member.Store.ListLeases().Where(lease => lessor.LeftOf(lease.Id) <= TimeSpan.Zero);
+        foreach (var leases in expired.Chunk(lessor.LeasesAtOnce))
+        {
+            await Task.WhenAll(leases.Select(lease => Member.Cluster.ProposeAsync(
+                new RevokeLeaseCommand(lease.Id, lease.Grant), AuthInfo.Root, cancellationToken).AsTask()));
         }
     }
 

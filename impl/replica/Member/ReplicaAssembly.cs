@@ -41,6 +41,7 @@ internal class ReplicaAssembly : IDisposable
     {
         _whenCorrupt = _corrupt.Token;
         var lessor = new Lessor(store, seams.RetentionTime, seams.Entropy);
+        LeaseClock = new LeaseClock(seams.RetentionTime);
         var alarms = new Alarms();
         var auth = new AuthStore(seams.Time, options.TokenTtl, seams.Memory.Plan.TokenBytes);
         Peers = log is null ? null : new PeerSide(log, seams, identity, connector => new ClusterNode(
@@ -49,6 +50,7 @@ internal class ReplicaAssembly : IDisposable
                 Identity = identity,
                 Store = store,
                 Lessor = lessor,
+                LeaseClock = log.Node.IsStandalone ? LeaseClock : null,
                 Alarms = alarms,
                 Auth = auth,
                 Storage = log.Storage,
@@ -106,6 +108,9 @@ internal class ReplicaAssembly : IDisposable
 
     /// <summary>The state that the services share.</summary>
     public LocalMember Member { get; }
+
+    /// <summary>Dates the times of the leases. Only an embedded store uses it.</summary>
+    public LeaseClock LeaseClock { get; }
 
     /// <summary>Compacts history automatically; null without a policy.</summary>
     public Compactor? Compactor { get; }

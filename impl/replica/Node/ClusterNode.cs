@@ -56,7 +56,10 @@ internal sealed class ClusterNode : ICluster
         _machine = new ReplicatedState(
             parts.Store, parts.Lessor, parts.Alarms, parts.Auth, new Membership(), Id, options.Version)
         {
-            LeaseCheckpoints = new LeaseCheckpoints(parts.Store, options.LeaseGrace, parts.Time),
+            LeaseCheckpoints = new LeaseCheckpoints(parts.Store, options.LeaseGrace, parts.Time)
+            {
+                Clock = parts.LeaseClock,
+            },
         };
         if (recovered.Snapshot is { } snapshot)
         {

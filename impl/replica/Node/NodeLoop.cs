@@ -124,6 +124,7 @@ internal sealed class NodeLoop
 
             var ticks = _ticks;
             Feed();
+            Checkpointer.Announce();
             if (Raft.HasReady)
             {
                 await DoAsync(Raft.Ready());

@@ -58,6 +58,9 @@ internal sealed record NodeParts
     /// <summary>The node's clock; only monotonic time matters.</summary>
     public required TimeProvider Time { get; init; }
 
+    /// <summary>Dates the times of an embedded store's leases; null on a server.</summary>
+    public LeaseClock? LeaseClock { get; init; }
+
     /// <summary>The node's source of random numbers.</summary>
     public required IEntropy Entropy { get; init; }
 

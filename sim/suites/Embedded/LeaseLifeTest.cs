@@ -175,6 +175,6 @@ internal sealed class LeaseLifeTest(SimWorld world)
         (losesPower ? app.Crash : (Action)app.Process.Kill)();
     }
 
-    /// <summary>The bounds of a lease's end by the true time, and whether a slow clock dated its last renewal.</summary>
+    /// <summary>The bounds of a lease's end by the true time, and whether a slow clock dated its renewal.</summary>
     private sealed record Deadline(DateTimeOffset Earliest, DateTimeOffset Latest, bool IsBySlowClock);
 }

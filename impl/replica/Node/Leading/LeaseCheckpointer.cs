@@ -11,8 +11,9 @@ namespace Vigil.Replica;
 /// log, and decides which renewals are written too. Used by the node's loop only.
 /// </summary>
 /// <remarks>
-/// Only the first renewal after a grant or a checkpoint is written, so a lease that is kept alive costs at most one
-/// entry for each <see cref="NodeOptions.LeaseCheckpointInterval"/>.
+/// On a server, only the first renewal after a grant or a checkpoint is written, so a lease that is kept alive costs
+/// at most one entry for each <see cref="NodeOptions.LeaseCheckpointInterval"/>. An embedded store writes every renewal
+/// with its date.
 /// </remarks>
 internal sealed class LeaseCheckpointer(RaftNode raft, ReplicatedState machine, NodeOptions options)
 {
@@ -46,9 +47,32 @@ internal sealed class LeaseCheckpointer(RaftNode raft, ReplicatedState machine, 
     /// <summary>The renewals that were written since the last checkpoint.</summary>
     private long _renewals;
 
+    /// <summary>The last term that <see cref="Announce"/> has marked.</summary>
+    private long _announcedTerm;
+
+    /// <summary>The <see cref="LeaseClock.Origin"/> when the last checkpoint was dated.</summary>
+    private long _origin;
+
+    /// <summary>The date at which <see cref="RecordDate"/> writes next.</summary>
+    private long _nextDate;
+
     private LeaseCheckpoints Checkpoints => machine.LeaseCheckpoints;
 
     private bool IsLeading => raft.Role == RaftRole.Leader && Checkpoints.Term == raft.Term;
+
+    /// <summary>Marks a term of an embedded store as one in which every renewal is written.</summary>
+    /// <remarks>
+    /// It precedes the write of the term's first entry. The two entries then become durable together, so a kill can't
+    /// leave a term that makes the next start forget all times.
+    /// </remarks>
+    public void Announce()
+    {
+        if (Checkpoints.Clock is { } clock && raft.Role == RaftRole.Leader && _announcedTerm != raft.Term)
+        {
+            _announcedTerm = raft.Term;
+            ProposeDate(clock.Now);
+        }
+    }
 
     /// <summary>Resumes leases after an election, and proposes a checkpoint if one is due.</summary>
     /// <remarks>It follows <see cref="LeaderLeases.PromoteIfLeader"/>, and precedes the answers to reads.</remarks>
@@ -72,6 +96,11 @@ internal sealed class LeaseCheckpointer(RaftNode raft, ReplicatedState machine, 
         {
             (_term, _index, _due) = (raft.Term, 0, ticks);
             Resume();
+        }
+
+        if (Checkpoints is { Clock: { } clock, IsEmpty: false })
+        {
+            RecordDate(clock);
         }
 
         if (ticks >= _due || _index == NotProposed || (_index == 0 && !Checkpoints.IsEmpty))
@@ -103,6 +132,12 @@ internal sealed class LeaseCheckpointer(RaftNode raft, ReplicatedState machine, 
             return;
         }
 
+        if (Checkpoints.Clock is { } clock)
+        {
+            RenewWithDates(renewal, clock);
+            return;
+        }
+
         var ttls = new List<long>(renewal.Ids.Length);
         var proposals = new List<Proposal>();
         var coveredTtls = new HashSet<long>();
@@ -125,6 +160,39 @@ internal sealed class LeaseCheckpointer(RaftNode raft, ReplicatedState machine, 
         renewal.TrySetResult(([.. ttls], proposals));
     }
 
+    private void RenewWithDates(LeaseRenewal renewal, LeaseClock clock)
+    {
+        var ttls = Array.ConvertAll(renewal.Ids, machine.Lessor.KeepAlive);
+        var renewed = new LeaseTimes { Term = _term, UtcTicks = clock.Now };
+        var leases = renewal.Ids.Where((_, i) => ttls[i] > 0).Select(machine.Store.FindGrant).OfType<LeaseInfo>();
+        renewed.Times.Add(leases.Select(static lease =>
+            LeaseCheckpoints.Write(Core.Lease.Of(lease), TimeSpan.FromSeconds(lease.Seconds), isExtended: false)));
+        renewal.TrySetResult((ttls, [ProposalOf(renewed)]));
+    }
+
+    /// <summary>Keeps the dates in the log usable when the wall clock is wrong.</summary>
+    /// <remarks>
+    /// A jump forward would shorten the times that are dated before it, so they are written again. If the next start
+    /// finds the wall clock behind, it continues from the last date. That date is written whenever the uptime has
+    /// doubled, so at least half of a run counts.
+    /// </remarks>
+    private void RecordDate(LeaseClock clock)
+    {
+        var (origin, now) = (clock.Origin, clock.Now);
+        if (origin - _origin > options.TickInterval.Ticks)
+        {
+            _due = 0;
+        }
+        else if (now >= _nextDate)
+        {
+            _nextDate = now + Math.Max(TimeSpan.TicksPerSecond, now - origin);
+            ProposeDate(now);
+        }
+    }
+
+    private void ProposeDate(long date) =>
+        raft.Propose(ProposalOf(new LeaseTimes { Term = raft.Term, UtcTicks = date }).ToByteArray());
+
     private LeaseTimes Renewed(long id, long seconds) =>
         new() { Term = _term, Renewed = id, RenewedSeconds = ++_renewals > MaxSingleRenewals ? seconds : 0 };
 
@@ -140,11 +208,17 @@ internal sealed class LeaseCheckpointer(RaftNode raft, ReplicatedState machine, 
 
     /// <remarks>
     /// The holder may have been unable to renew while there was no leader. It gets the grace once, or a lease would
-    /// never end while leaders keep changing.
+    /// never end while leaders keep changing. An embedded store gives no grace.
     /// </remarks>
     private void Resume()
     {
         _extended.Clear();
+        if (Checkpoints.Clock is not null)
+        {
+            Checkpoints.Limit(machine.Lessor);
+            return;
+        }
+
         foreach (var (lease, left, isExtended) in Checkpoints.Known)
         {
             var least = options.ElectionTimeout + (isExtended ? TimeSpan.Zero : options.LeaseGrace);
@@ -158,6 +232,8 @@ internal sealed class LeaseCheckpointer(RaftNode raft, ReplicatedState machine, 
 
     private void Propose()
     {
+        var clock = machine.Lessor.Measured == 0 ? null : Checkpoints.Clock;
+        _origin = clock?.Origin ?? 0;
         var leases = machine.Lessor.Measured == 0 ? [] : LeaseList.RowsOf(machine.Store.ListLeases());
         ReadOnlyMemory<byte>[] entries =
         [
@@ -165,7 +241,8 @@ internal sealed class LeaseCheckpointer(RaftNode raft, ReplicatedState machine, 
                 .Select(lease => LeaseCheckpoints.Write(
                     lease, machine.Lessor.LeftOf(lease.Id), (_extended.Find(lease.Id)?.Grant ?? 0) == lease.Grant))
                 .Chunk(LeasesPerEntry)
-                .Select(times => ProposalOf(new LeaseTimes { Term = _term, Times = { times } }).ToByteArray()),
+                .Select(times => new LeaseTimes { Term = _term, Times = { times }, UtcTicks = clock?.Now ?? 0 })
+                .Select(static checkpoint => ProposalOf(checkpoint).ToByteArray()),
         ];
         _index = entries.Length == 0 ? 0 : raft.Propose(entries) ? raft.Log.Last : NotProposed;
     }

@@ -69,7 +69,8 @@ internal sealed class MemberHeadReader(long length)
 
         var (store, times) = (_head.Store, _head.Leases);
         (_head.Store, _head.Leases) = (null, null);
-        return (_head, store, new LeaseList(_leases), times is null ? null : new KeptTimes(times.Term, _times));
+        var kept = times is null ? null : new KeptTimes(times.Term, _times, times.UtcTicks);
+        return (_head, store, new LeaseList(_leases), kept);
     }
 
     private static WireFormat.WireType TypeOf(ulong tag) => (WireFormat.WireType)(tag % (1 << TypeBits));
