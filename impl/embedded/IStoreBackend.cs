@@ -11,10 +11,19 @@ internal interface IStoreBackend : IAsyncDisposable
 
     long CompactRevision { get; }
 
+    /// <summary>Canceled when the store is disposed or has failed.</summary>
+    CancellationToken Closed { get; }
+
+    /// <summary>The application's clock.</summary>
+    TimeProvider Time { get; }
+
     ILeaseIssuer LeaseIssuer { get; }
 
     /// <summary>Throws if the token was canceled or the store has closed.</summary>
     void ThrowIfEnded(CancellationToken cancellationToken);
+
+    /// <summary>Completes when the store has shown that it can serve requests. It needs no permission.</summary>
+    Task ProbeAsync(CancellationToken cancellationToken);
 
     Task<RangeResult> GetAsync(RangeOp request, CancellationToken cancellationToken);
 

@@ -12,9 +12,22 @@ internal sealed class LocalBackend(StoreEngine engine) : IStoreBackend
 
     public long CompactRevision => engine.Store.CompactRevision;
 
+    public CancellationToken Closed => engine.Closed;
+
+    public TimeProvider Time => engine.Options.TimeProvider;
+
     public ILeaseIssuer LeaseIssuer => new LocalLeaseIssuer(this);
 
     public void ThrowIfEnded(CancellationToken cancellationToken) => engine.ThrowIfEnded(cancellationToken);
+
+    /// <remarks>The confirmation waits for the node's loop, and so for a disk that hangs.</remarks>
+    public Task ProbeAsync(CancellationToken cancellationToken) => engine.CallAsync(
+        async member =>
+        {
+            await member.Cluster.ConfirmReadAsync(cancellationToken);
+            return true;
+        },
+        cancellationToken);
 
     public Task<RangeResult> GetAsync(RangeOp request, CancellationToken cancellationToken) =>
         engine.ReadAsync(store => store.Range(request).Value, cancellationToken);

@@ -7,11 +7,11 @@ namespace Vigil.Embedded;
 /// <summary>Renews and releases the leases of a store in this process, where no failure is worth a retry.</summary>
 internal sealed class LocalLeaseIssuer(LocalBackend backend) : ILeaseIssuer
 {
-    public TimeProvider Time => backend.Engine.Options.TimeProvider;
+    public TimeProvider Time => backend.Time;
 
     public TimeSpan FirstRenewalTimeout => Timeout.InfiniteTimeSpan;
 
-    public CancellationToken Closed => backend.Engine.Closed;
+    public CancellationToken Closed => backend.Closed;
 
     public Exception ClosedException() => backend.Engine.ClosedException();
 

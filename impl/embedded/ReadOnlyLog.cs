@@ -19,7 +19,9 @@ internal sealed class ReadOnlyLog(IDisk disk, IDisposable? held) : IDisposable
 
     /// <summary>Creates the exception for a directory without a store.</summary>
     public static StorageException NoStore(string directory) =>
-        new($"{directory} contains no store. Check the path, or open it without ReadOnly to create a store.");
+        new(
+            $"{directory} contains no store. Check the path, or open it without ReadOnly to create a store.",
+            StorageError.NotFound);
 
     /// <summary>Applies the snapshot and the whole WAL to an empty member, as the only voter would.</summary>
     /// <exception cref="StorageException">There is no store, it is damaged, or it has other members.</exception>

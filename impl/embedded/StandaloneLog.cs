@@ -50,7 +50,8 @@ internal static class StandaloneLog
     /// <summary>Creates the exception for the directory of a larger cluster.</summary>
     public static StorageException NotAlone(IDisk disk) => new(
         $"{disk.Name} belongs to a cluster with other members, so it can't be opened as an embedded store."
-        + " Connect to the cluster with Vigil.Client, or restore a backup with `vigil snapshot restore`.");
+        + " Connect to the cluster with Vigil.Client, or restore a backup with `vigil snapshot restore`.",
+        StorageError.Incompatible);
 
     private static async Task<(LogStore, Recovered)> CreateAsync(IDisk disk, StorageOptions options)
     {

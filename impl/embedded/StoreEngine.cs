@@ -12,7 +12,6 @@ namespace Vigil.Embedded;
 /// <summary>Runs the replica behind a <see cref="VigilStore"/>, and reports why it has closed. Thread-safe.</summary>
 internal sealed class StoreEngine : IAsyncDisposable
 {
-    private readonly string _name;
     private readonly ReplicaAssembly _replica;
     private readonly AutoCompactor? _memoryCompactor;
     private readonly StoreUpkeep _upkeep;
@@ -29,7 +28,7 @@ internal sealed class StoreEngine : IAsyncDisposable
 
     private StoreEngine(string name, MemberLog? log, VigilStoreOptions options, StoreEnvironment environment)
     {
-        (_name, Options) = (name, options);
+        (Name, Options) = (name, options);
         var seams = new MemberSeams(environment.Time, environment.Entropy, environment.Spawner, (_, e) => Fail(e))
         {
             RetentionTime = options.TimeProvider,
@@ -59,6 +58,9 @@ internal sealed class StoreEngine : IAsyncDisposable
             _memoryCompactor = new AutoCompactor(Store, compaction, options.TimeProvider);
         }
     }
+
+    /// <summary>The data directory, or "memory".</summary>
+    public string Name { get; }
 
     public VigilStoreOptions Options { get; }
 
@@ -211,7 +213,7 @@ internal sealed class StoreEngine : IAsyncDisposable
     /// <summary>Creates the exception that says why the store has closed.</summary>
     public Exception ClosedException() => _failure is { } failure
         ? new IOException(
-            $"The store in {_name} has stopped: {failure.Message.TrimEnd('.')}. Fix the cause, dispose the store and"
+            $"The store in {Name} has stopped: {failure.Message.TrimEnd('.')}. Fix the cause, dispose the store and"
             + " open it again.",
             failure)
         : new ObjectDisposedException(nameof(VigilStore));
@@ -349,7 +351,8 @@ internal sealed class StoreEngine : IAsyncDisposable
 
     private void Fail(Exception failure)
     {
-        Interlocked.CompareExchange(ref _failure, DirectoryOwnershipException.In(failure) ?? failure, null);
+        var cause = DirectoryOwnershipException.In(failure) ?? (failure as StorageException)?.ForLibrary() ?? failure;
+        Interlocked.CompareExchange(ref _failure, cause, null);
         EndWaits();
         _stopping.Cancel();
     }

@@ -15,7 +15,7 @@ public sealed partial class VigilStore
     {
         var request = new RangeOp(KeyRange.Exact(ValidKey(key)));
         return CallerContext.SelectAsync(
-            _backend.GetAsync(request, cancellationToken),
+            GetAsync(request, cancellationToken),
             static range => range.Kvs is [var kv] ? kv.Value.ToStringUtf8() : null);
     }
 
@@ -28,7 +28,7 @@ public sealed partial class VigilStore
     /// </summary>
     /// <exception cref="StoreException">The revision was compacted or is in the future.</exception>
     public Task<RangeResult> GetAsync(RangeOp request, CancellationToken cancellationToken = default) =>
-        _backend.GetAsync(Valid(request), cancellationToken);
+        RunAsync("get", Valid(request), static (to, op, token) => to.GetAsync(op, token), cancellationToken);
 
     /// <summary>Enumerates the keys in a range in key order, at the revision at which the enumeration begins.</summary>
     /// <remarks>
@@ -74,7 +74,7 @@ public sealed partial class VigilStore
 
     /// <summary>Sets the value of a key. A string is stored as UTF-8.</summary>
     public Task<PutResult> PutAsync(Bytes key, Bytes value, CancellationToken cancellationToken = default) =>
-        _backend.PutAsync(Valid(new PutOp(ValidKey(key), value), nameof(value)), cancellationToken);
+        PutAsync(Valid(new PutOp(ValidKey(key), value), nameof(value)), cancellationToken);
 
     /// <summary>Sets the value of a key to a string, which is stored as UTF-8.</summary>
     public Task<PutResult> PutAsync(string key, string value, CancellationToken cancellationToken = default)
@@ -102,7 +102,7 @@ public sealed partial class VigilStore
     /// key does not exist or the request also provides the ignored value or lease.
     /// </exception>
     public Task<PutResult> PutAsync(PutOp request, CancellationToken cancellationToken = default) =>
-        _backend.PutAsync(Valid(request), cancellationToken);
+        RunAsync("put", Valid(request), static (to, op, token) => to.PutAsync(op, token), cancellationToken);
 
     /// <summary>Deletes the keys in a range at a single revision. A string selects a single key.</summary>
     public Task<DeleteRangeResult> DeleteAsync(KeyRange range, CancellationToken cancellationToken = default) =>
@@ -110,7 +110,7 @@ public sealed partial class VigilStore
 
     /// <summary>Deletes the keys in a range, and optionally returns the deleted key-value pairs.</summary>
     public Task<DeleteRangeResult> DeleteAsync(DeleteRangeOp request, CancellationToken cancellationToken = default) =>
-        _backend.DeleteAsync(Valid(request), cancellationToken);
+        RunAsync("delete", Valid(request), static (to, op, token) => to.DeleteAsync(op, token), cancellationToken);
 
     /// <summary>Sets the value of a key only if the key has an expected value. The key keeps its lease.</summary>
     /// <param name="key">The key to set.</param>
@@ -171,12 +171,15 @@ public sealed partial class VigilStore
     public Task<TxnResult> TxnAsync(TxnOp request, CancellationToken cancellationToken = default)
     {
         CommandArguments.Check(request);
-        return _backend.TxnAsync(Valid(request), cancellationToken);
+        return RunAsync("txn", Valid(request), static (to, op, token) => to.TxnAsync(op, token), cancellationToken);
     }
 
     private static Compare Equality(Bytes key, CompareTarget target) =>
         new(KeyRange.Exact(ValidKey(key)), target, CompareResult.Equal);
 
-    private Task<bool> SwapAsync(Compare condition, PutOp put, CancellationToken cancellationToken) =>
-        _backend.SwapAsync(Valid(new TxnOp([condition], [put], []), "value"), cancellationToken);
+    private Task<bool> SwapAsync(Compare condition, PutOp put, CancellationToken cancellationToken)
+    {
+        var request = Valid(new TxnOp([condition], [put], []), "value");
+        return RunAsync("txn", request, static (to, op, token) => to.SwapAsync(op, token), cancellationToken);
+    }
 }

@@ -20,7 +20,12 @@ public sealed partial class VigilStore
         var since = issuer.Time.GetTimestamp();
         return CallerContext.SelectAsync(
             GrantLeaseAsync(timeToLive, cancellationToken),
-            lease => new LeaseHandle(issuer, lease.Id, lease.Seconds, since));
+            granted =>
+            {
+                var lease = new LeaseHandle(issuer, granted.Id, granted.Seconds, since);
+                _telemetry?.Follow(lease);
+                return lease;
+            });
     }
 
     /// <summary>Grants a lease. When the lease expires, the keys that you put with its ID are deleted.</summary>

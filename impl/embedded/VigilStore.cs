@@ -40,6 +40,9 @@ public sealed partial class VigilStore : IAsyncDisposable, IDisposable
     /// <remarks>A remote store knows only its own compactions, and the compactions that ended its watches.</remarks>
     public long CompactRevision => _backend.CompactRevision;
 
+    /// <summary>What runs the requests.</summary>
+    internal IStoreBackend Backend => _backend;
+
     /// <summary>Connects to Vigil or etcd through a client, with its TLS settings, login and namespace.</summary>
     /// <param name="client">The client. Disposing the store does not dispose the client.</param>
     /// <param name="cancellationToken">A token that cancels the operation.</param>
@@ -106,7 +109,7 @@ public sealed partial class VigilStore : IAsyncDisposable, IDisposable
         try
         {
             // Checks the connection and the login, and reads the current revision.
-            await backend.TxnAsync(new TxnOp([], [], []), cancellationToken);
+            await backend.ProbeAsync(cancellationToken);
             return new VigilStore(backend);
         }
         catch

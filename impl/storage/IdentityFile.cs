@@ -40,11 +40,7 @@ internal static class IdentityFile
         var version = BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(8));
         if (version > Version)
         {
-            throw Refusals.Damaged(
-                disk,
-                FileNames.Identity,
-                8,
-                $"the directory has format {version}, and this build reads up to {Version}: use a newer build");
+            throw Refusals.Newer(disk, version, Version);
         }
 
         if (file.Length != Bytes

@@ -127,7 +127,9 @@ internal static class LogOpener
         try
         {
             var found = await IdentityAsync(disk)
-                ?? throw new StorageException($"{disk.Name} holds no member data. Create a member there first.");
+                ?? throw new StorageException(
+                    $"{disk.Name} holds no member data. Create a member there first.",
+                    StorageError.NotFound);
             if (found != identity)
             {
                 throw Refusals.OtherIdentity(disk, FileNames.Identity, found, identity);

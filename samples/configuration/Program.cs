@@ -1,14 +1,15 @@
 using Vigil.Embedded;
+using Vigil.Embedded.Hosting;
 
 await using var store = await VigilStore.OpenAsync("data", new VigilStoreOptions { RetainRevisions = 1000 });
-var settings = new StoreConfiguration(store, "config/");
-await settings.ReloadAsync();
 
 var builder = WebApplication.CreateBuilder(args);
-builder.Configuration.Sources.Add(settings);
-builder.Services.AddSingleton(settings).AddHostedService<ConfigurationReloader>();
+builder.Configuration.AddVigilStore(store, "config/");
+builder.Services.AddVigilStore(store);
+builder.Services.AddHealthChecks().AddVigilStore();
 
 var app = builder.Build();
+app.MapHealthChecks("/health");
 app.MapGet("/", (IConfiguration configuration) => configuration["Greeting"] ?? "Hello");
 app.MapGet("/config/{name}", async (string name) =>
     await store.GetStringAsync($"config/{name}") is { } value ? Results.Text(value) : Results.NotFound());

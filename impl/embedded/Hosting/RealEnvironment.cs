@@ -20,16 +20,18 @@ internal static class RealEnvironment
         string directory, VigilStoreOptions options, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        if (options.ReadOnly)
+        try
         {
-            var log = OpenReadOnly(directory);
-            return new VigilStore(await StoreEngine.OpenReadOnlyAsync(log, options, Instance, cancellationToken));
+            return new VigilStore(await OpenEngineAsync(directory, options, cancellationToken));
         }
-
-        var disk = await OpenDirectoryAsync(directory);
-        await CheckLockAsync(disk);
-        var environment = Instance with { Storage = new() { ReadDisk = disk.MeasureSpace } };
-        return new VigilStore(await StoreEngine.OpenAsync(disk, options, environment, cancellationToken));
+        catch (StorageException e) when (e.LibraryMessage is not null)
+        {
+            throw e.ForLibrary();
+        }
+        catch (InvalidDataException e)
+        {
+            throw new StorageException($"{Path.GetFullPath(directory)}: {e.Message} {Refusals.OpenBackup}", e);
+        }
     }
 
     /// <summary>Copies a store into a directory, which is created if necessary.</summary>
@@ -40,7 +42,23 @@ internal static class RealEnvironment
         var disk = await OpenDirectoryAsync(directory);
         return await LogOpener.IdentityAsync(disk) is null
             ? await engine.BackupAsync(disk, cancellationToken)
-            : throw new StorageException($"{disk.Name} already contains a store. Back up into a new directory.");
+            : throw new StorageException(
+                $"{disk.Name} already contains a store. Back up into a new directory.",
+                StorageError.NotEmpty);
+    }
+
+    private static async Task<StoreEngine> OpenEngineAsync(
+        string directory, VigilStoreOptions options, CancellationToken cancellationToken)
+    {
+        if (options.ReadOnly)
+        {
+            return await StoreEngine.OpenReadOnlyAsync(OpenReadOnly(directory), options, Instance, cancellationToken);
+        }
+
+        var disk = await OpenDirectoryAsync(directory);
+        await CheckLockAsync(disk);
+        var environment = Instance with { Storage = new() { ReadDisk = disk.MeasureSpace } };
+        return await StoreEngine.OpenAsync(disk, options, environment, cancellationToken);
     }
 
     private static async Task<FileDisk> OpenDirectoryAsync(string directory)

@@ -27,6 +27,7 @@ public sealed partial class VigilStore
     /// <param name="cancellationToken">A token that cancels the operation.</param>
     /// <exception cref="Storage.StorageException">
     /// The directory is in use, is damaged, contains other files, or belongs to a cluster with several members.
+    /// <see cref="Storage.StorageException.Error"/> tells which.
     /// </exception>
     /// <exception cref="IOException">The directory cannot be created, read or written.</exception>
     [OverloadResolutionPriority(1)] // Otherwise `new() { ... }` would be taken for a CancellationToken.

@@ -14,6 +14,10 @@ internal sealed class RemoteBackend(RemoteConnection connection) : IStoreBackend
 
     public long CompactRevision => Revisions.Latest.Compacted;
 
+    public CancellationToken Closed => connection.Closed;
+
+    public TimeProvider Time => Client.Time;
+
     public ILeaseIssuer LeaseIssuer => new RemoteLeaseIssuer(connection);
 
     private VigilClient Client => connection.Client;
@@ -21,6 +25,8 @@ internal sealed class RemoteBackend(RemoteConnection connection) : IStoreBackend
     private KnownRevisions Revisions => connection.Revisions;
 
     public void ThrowIfEnded(CancellationToken cancellationToken) => connection.ThrowIfEnded(cancellationToken);
+
+    public Task ProbeAsync(CancellationToken cancellationToken) => TxnAsync(new TxnOp([], [], []), cancellationToken);
 
     public Task<RangeResult> GetAsync(RangeOp request, CancellationToken cancellationToken) =>
         connection.CallAsync(

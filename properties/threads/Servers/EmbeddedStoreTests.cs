@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
+using Microsoft.Extensions.Logging.Abstractions;
 using Vigil.Core;
 using Vigil.Embedded;
 using Vigil.Properties.Threads.Stores;
@@ -60,9 +61,12 @@ public sealed class EmbeddedStoreTests
         .CheckAsync();
 
     [Simulated(Executions = 20)]
-    public Task Threads_can_hold_leases() => Concurrently.Test(CreateWithLease)
+    public Task Threads_can_hold_leases_and_enable_telemetry() => Concurrently.Test(CreateWithLease)
         .Operation(HoldAndReleaseAsync, "Hold")
-        .WithMaxCalls(before: 0, perThread: 1, after: 0)
+        .Operation(store => store.EnableTelemetry(NullLoggerFactory.Instance, null))
+        .Operation(store => store.PutAsync("a", "x"))
+        .Finally(store => store.DisposeAsync().AsTask())
+        .WithMaxCalls(before: 1, perThread: 1, after: 0)
         .CheckAsync();
 
     [Simulated(Executions = 70)]
