@@ -51,14 +51,10 @@ internal sealed class LibraryWatchChecker
         Request with { StartRevision = revision, SnapshotFirst = false, FromLastRevision = false };
 
     /// <summary>Records a progress request. It needs no response while the watch waits for a future revision.</summary>
-    /// <param name="acceptsOlder">
-    /// Whether a response below the current revision is enough. A shared watch takes the next response of its server
-    /// watch, which may belong to an earlier request.
-    /// </param>
-    public void RequestProgress(bool acceptsOlder = false)
+    public void RequestProgress()
     {
         _progressRequests++;
-        _owedProgress = Watch.IsInFuture(_store) ? _owedProgress : acceptsOlder ? 0 : _store.Revision;
+        _owedProgress = Watch.IsInFuture(_store) ? _owedProgress : _store.Revision;
     }
 
     /// <summary>Checks the next response.</summary>

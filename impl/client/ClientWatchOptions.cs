@@ -106,7 +106,7 @@ public sealed record ClientWatchOptions
     public bool NoDelete { get; init; }
 
     /// <summary>
-    /// Gets a value that indicates whether the server sends periodic progress notifications while there are no events.
+    /// Gets a value that indicates whether the watch delivers periodic progress notifications.
     /// </summary>
     /// <remarks>
     /// A progress notification is a response without events. This option corresponds to etcd's
@@ -124,17 +124,18 @@ public sealed record ClientWatchOptions
 
     /// <summary>Gets a value that indicates whether the server can split large responses into fragments.</summary>
     /// <remarks>
-    /// The client reassembles the fragments before it delivers a response. This option corresponds to etcd's
-    /// <c>WithFragment</c>.
+    /// The default is <see langword="true"/>. The watch delivers each revision as soon as it has all of its events.
+    /// Without fragments, etcd sends up to 1,000 revisions in one message, whatever their size. This option corresponds
+    /// to etcd's <c>WithFragment</c>.
     /// </remarks>
-    public bool Fragment { get; init; }
+    public bool Fragment { get; init; } = true;
 
     /// <summary>
     /// Gets a value that indicates whether the watch switches to another server when its server has no leader or can't
     /// serve a linearizable read. The default is <see langword="true"/>.
     /// </summary>
     /// <remarks>
-    /// The watch checks its server with one read every 10 seconds. If the value is <see langword="false"/>, the watch
+    /// The client checks the server with one read every 10 seconds. If the value is <see langword="false"/>, the watch
     /// stays on a server that is partitioned from its cluster, and gets only the changes that this server has.
     /// </remarks>
     public bool RequireLeader { get; init; } = true;

@@ -1,131 +1,361 @@
 using Grpc.Core;
 using Vigil.Api;
-using Vigil.Seams;
 
 namespace Vigil.Client;
 
-/// <summary>A gRPC stream with a single watch, from its opening until it breaks or is closed.</summary>
-internal sealed class ClientWatchStream : IDisposable
+/// <summary>A gRPC stream and its watches, from its opening until it breaks or its last watch leaves.</summary>
+/// <remarks>
+/// The stream is read only while a consumer waits, so the server's flow control paces a watch that is alone. Among
+/// others, a watch buffers its responses. If its buffer is full, it leaves, and continues on a stream of its own.
+/// Members that don't take <see cref="WatchStreams.Gate"/> require it.
+/// </remarks>
+internal sealed class ClientWatchStream
 {
-    private static readonly WatchRequest ProgressRequest = new() { ProgressRequest = new WatchProgressRequest() };
+    /// <summary>The watch ID in responses to progress requests.</summary>
+    public const long AllWatches = -1;
 
-    /// <summary>
-    /// The time-out for creating the watch, against servers that accept the stream and never respond.
-    /// </summary>
-    private readonly CancellationTokenSource _opening;
-
-    /// <summary>Never disposed, because the monitor may cancel it while the stream is being closed.</summary>
-    private readonly CancellationTokenSource _closed = new();
-    private readonly CancellationTokenSource _either;
+    private readonly WatchStreams _streams;
     private readonly AsyncDuplexStreamingCall<WatchRequest, WatchResponse> _call;
 
-    /// <summary>Guards the field below.</summary>
-    private readonly object _gate = new();
+    /// <summary>Never disposed, because several threads can cancel it.</summary>
+    private readonly CancellationTokenSource _closed = new();
+
+    /// <summary>A server responds to creations in order. A watch that has left keeps its place.</summary>
+    private readonly Queue<ServerWatch> _creating = [];
+    private readonly SortedDictionary<long, ServerWatch> _created = [];
+    private int _count;
+    private bool _wasShared;
+    private bool _isReading;
 
     /// <summary>The last write: a gRPC stream allows only one at a time.</summary>
     private Task _written = Task.CompletedTask;
 
-    public ClientWatchStream(
-        Endpoint endpoint,
-        TimeSpan openingTimeout,
-        Metadata? headers,
-        TimeProvider time,
-        CancellationToken cancellationToken)
+    public ClientWatchStream(WatchStreams streams, Endpoint endpoint, bool requiresLeader, Metadata? headers)
     {
-        Endpoint = endpoint;
-        _opening = LongTimers.CancelAfter(openingTimeout, time);
-        _either = CancellationTokenSource.CreateLinkedTokenSource(_opening.Token, _closed.Token, cancellationToken);
-        _call = endpoint.Watch.Watch(new CallOptions(headers, cancellationToken: _either.Token));
+        (_streams, Endpoint, RequiresLeader) = (streams, endpoint, requiresLeader);
+        Progress = new StreamProgress(this, streams);
+        _call = endpoint.Watch.Watch(new CallOptions(headers, cancellationToken: _closed.Token));
     }
 
     public Endpoint Endpoint { get; }
 
-    /// <summary>The failure with which the monitor broke the stream; null if it did not.</summary>
-    public Exception? MonitorFailure
+    public bool RequiresLeader { get; }
+
+    public StreamProgress Progress { get; }
+
+    /// <summary>The highest revision that the member has reported.</summary>
+    public long MemberRevision { get; set; }
+
+    /// <summary>The number of consumers that wait for a response.</summary>
+    public int Readers { get; set; }
+
+    /// <summary>Returns a copy of the watches that have not left, including those that are being created.</summary>
+    public List<ServerWatch> ListWatches() =>
+        [.. _created.Values, .. _creating.Where(static watch => watch.End == ServerWatchEnd.None)];
+
+    /// <summary>Requests a new watch.</summary>
+    public ServerWatch Add(WatchCreateRequest request)
     {
-        get => Volatile.Read(ref field);
-        private set => Volatile.Write(ref field, value);
+        var watch = new ServerWatch(this, _streams, request) { HasJoined = MemberRevision > 0 };
+        _wasShared |= ++_count > 1;
+        Create(watch);
+        return watch;
     }
 
-    /// <summary>The highest revision that the member has reported. Any thread can read this property.</summary>
-    public long MemberRevision
+    /// <summary>Replaces the server's watch without the consumer's knowledge.</summary>
+    /// <param name="watch">A confirmed watch.</param>
+    /// <param name="startRevision">The revision after <see cref="ServerWatch.Reached"/>, or 0 if that is next.</param>
+    public void Recreate(ServerWatch watch, long startRevision)
     {
-        get => Volatile.Read(ref field);
-        private set => Volatile.Write(ref field, value);
+        Cancel(watch);
+        watch.Request = new WatchCreateRequest(watch.Request) { StartRevision = startRevision };
+        Create(watch);
     }
 
-    /// <summary>Runs a check in the background until the stream is closed. If it fails, the stream breaks.</summary>
-    public void Monitor(Func<CancellationToken, Task> check) => _ = MonitorAsync(check);
-
-    public Task CreateAsync(WatchRequest request) => _call.RequestStream.WriteAsync(request, _either.Token);
-
-    /// <summary>Requests the watch's progress after any pending writes. Only valid once the watch is created.</summary>
-    public Task RequestProgressAsync()
+    /// <summary>Gives a watch a response. A watch whose buffer is full leaves instead.</summary>
+    public void Offer(ServerWatch watch, WatchResponse response)
     {
-        lock (_gate)
+        if (!watch.TryOffer(response))
         {
-            return _written = RequestProgressAsync(_written);
+            Remove(watch, ServerWatchEnd.Separated);
         }
     }
 
-    /// <summary>Waits for the next response; <see cref="Take"/> returns it.</summary>
-    /// <returns>False when the server ended the stream.</returns>
-    /// <exception cref="RpcException">The stream broke.</exception>
-    /// <exception cref="OperationCanceledException">
-    /// The watch was not created in time, or the caller canceled it.
-    /// </exception>
-    /// <remarks>
-    /// Deliberately not <c>async</c>, which would cost another state machine for each response and each failure.
-    /// </remarks>
-    public Task<bool> WaitAsync() => _call.ResponseStream.MoveNext(_either.Token);
-
-    /// <summary>Returns the response that <see cref="WaitAsync"/> waited for.</summary>
-    public WatchResponse Take()
+    /// <summary>Removes a watch, unless it has left. Its consumer still gets the buffered responses.</summary>
+    public void Remove(ServerWatch watch, ServerWatchEnd end, Exception? failure = null)
     {
-        var response = _call.ResponseStream.Current;
-        MemberRevision = Math.Max(MemberRevision, response.Header?.Revision ?? 0);
-        if (response.Created)
+        if (watch.End != ServerWatchEnd.None)
         {
-            // From now on, the connection's keep-alive detects a dead server.
-            _opening.Dispose();
+            return;
         }
 
-        return response;
+        if (--_count == 0)
+        {
+            _streams.StopSharing(this);
+        }
+
+        Cancel(watch);
+        watch.OnEnded(end, failure);
     }
 
-    /// <summary>Closes the stream.</summary>
-    public void Dispose()
+    /// <summary>Sends a request after the earlier ones.</summary>
+    public void Write(WatchRequest request) => _written = WriteAsync(_written, request);
+
+    /// <summary>Runs work in the background until the stream is closed. If it fails, the stream breaks.</summary>
+    public void Run(Func<CancellationToken, Task> work) => _ = RunAsync(work);
+
+    /// <summary>Reads responses in the background for as long as a consumer waits. Takes the lock.</summary>
+    public void StartReading()
     {
+        lock (_streams.Gate)
+        {
+            if (_isReading || Readers == 0)
+            {
+                return;
+            }
+
+            _isReading = true;
+        }
+
+        _ = ReadAsync();
+    }
+
+    /// <summary>Removes a watch for its consumer. The last watch closes the stream. Takes the lock.</summary>
+    public void Leave(ServerWatch watch)
+    {
+        lock (_streams.Gate)
+        {
+            Remove(watch, ServerWatchEnd.Broken);
+            if (_count > 0)
+            {
+                return;
+            }
+        }
+
         _call.Dispose();
-        _either.Dispose();
-        _opening.Dispose();
         _closed.Cancel();
     }
 
-    private async Task MonitorAsync(Func<CancellationToken, Task> check)
+    /// <summary>Ends the stream and all its watches. Takes the lock.</summary>
+    /// <param name="failure">The cause; null if the server has closed the stream.</param>
+    public void Break(Exception? failure)
     {
-        try
+        lock (_streams.Gate)
         {
-            await check(_closed.Token);
+            // One watch may have caused a rejection. It occurs again, and is reported, on the stream of that watch.
+            var mayBeOfOne = _wasShared && failure is RpcException && !_streams.IsInterruption(failure);
+            foreach (var watch in ListWatches())
+            {
+                // While nobody reads a stream, it can break unnoticed. That is no failed attempt of a new watch.
+                var end = mayBeOfOne ? ServerWatchEnd.Separated
+                    : watch is { HasJoined: true, IsConfirmed: false } ? ServerWatchEnd.Moved
+                    : ServerWatchEnd.Broken;
+                Remove(watch, end, failure);
+            }
         }
-        catch (Exception failure)
+
+        _closed.Cancel();
+    }
+
+    /// <summary>Gives up the creation of a watch. Takes the lock.</summary>
+    public void TimeOut(ServerWatch watch)
+    {
+        lock (_streams.Gate)
         {
-            MonitorFailure = failure;
-            _closed.Cancel();
+            if (watch is { IsConfirmed: false, End: ServerWatchEnd.None })
+            {
+                Retire(watch, Requests.TimedOut());
+            }
         }
     }
 
-    private async Task RequestProgressAsync(Task before)
+    private void Create(ServerWatch watch)
     {
+        _creating.Enqueue(watch);
+        Progress.OnCreating(watch);
+        Write(new WatchRequest { CreateRequest = watch.Request });
+    }
+
+    /// <remarks>etcd keeps even a compacted watch until it is canceled, and reports no progress meanwhile.</remarks>
+    private void Cancel(ServerWatch watch)
+    {
+        if (watch.Id is { } id)
+        {
+            watch.Id = null;
+            _created.Remove(id);
+            if (_count > 0)
+            {
+                Write(new WatchRequest { CancelRequest = new WatchCancelRequest { WatchId = id } });
+            }
+        }
+    }
+
+    /// <summary>Handles a stream that can't create watches anymore. Its existing watches continue.</summary>
+    private void Retire(ServerWatch watch, Exception failure)
+    {
+        if (_created.Values.Any(other => other != watch))
+        {
+            _streams.StopSharing(this);
+            Remove(watch, ServerWatchEnd.Moved);
+        }
+        else
+        {
+            Remove(watch, ServerWatchEnd.Broken, failure);
+            ListWatches().ForEach(other => Remove(other, ServerWatchEnd.Broken, failure));
+        }
+    }
+
+    private async Task RunAsync(Func<CancellationToken, Task> work)
+    {
+        // The caller holds the lock.
+        await Task.Yield();
+        try
+        {
+            await work(_closed.Token);
+        }
+        catch (Exception failure)
+        {
+            Break(failure);
+        }
+    }
+
+    private async Task WriteAsync(Task before, WatchRequest request)
+    {
+        // The caller holds the lock.
+        await Task.Yield();
         await before;
         try
         {
-            await _call.RequestStream.WriteAsync(ProgressRequest, CancellationToken.None);
+            if (!_closed.IsCancellationRequested)
+            {
+                await _call.RequestStream.WriteAsync(request, CancellationToken.None);
+            }
         }
         catch (Exception e) when (e is RpcException or InvalidOperationException or IOException
             or HttpRequestException or OperationCanceledException)
         {
-            // The stream has ended, which its reader notices too; the request is repeated on the next one.
+            // The stream has ended, and its reader gets the reason.
+        }
+    }
+
+    private async Task ReadAsync()
+    {
+        try
+        {
+            while (await _call.ResponseStream.MoveNext(_closed.Token))
+            {
+                var response = _call.ResponseStream.Current;
+                lock (_streams.Gate)
+                {
+                    Route(response);
+                    _isReading = Readers > 0;
+                    if (!_isReading)
+                    {
+                        return;
+                    }
+                }
+
+                // This loop may be running in the call of a consumer, which must not wait for other watches.
+                await Task.Yield();
+            }
+
+            Break(failure: null);
+        }
+        catch (Exception failure)
+        {
+            Break(failure);
+        }
+    }
+
+    private void Route(WatchResponse response)
+    {
+        MemberRevision = Math.Max(MemberRevision, response.Header?.Revision ?? 0);
+        if (response.Created)
+        {
+            if (_creating.TryDequeue(out var requested))
+            {
+                OnCreated(requested, response);
+            }
+        }
+        else if (response is { WatchId: AllWatches, IsProgressNotify: true, Header: { } header })
+        {
+            Progress.OnResponse(header);
+        }
+        else if (_created.TryGetValue(response.WatchId, out var watch))
+        {
+            OnResponse(watch, response);
+        }
+    }
+
+    private void OnCreated(ServerWatch watch, WatchResponse response)
+    {
+        if (response.Canceled)
+        {
+            OnCanceled(watch, response);
+            return;
+        }
+
+        (watch.Id, watch.CreatedRevision) = (response.WatchId, response.Header.Revision);
+        _created.Add(response.WatchId, watch);
+        var hasLeft = watch.End != ServerWatchEnd.None;
+        if (hasLeft)
+        {
+            Cancel(watch);
+        }
+        else if (!watch.IsConfirmed)
+        {
+            Offer(watch, response);
+        }
+        else if (watch.Request.StartRevision == 0 && watch.CreatedRevision != watch.Reached)
+        {
+            Recreate(watch, watch.Reached + 1);
+        }
+
+        if (hasLeft || Progress.IsInFuture(watch))
+        {
+            // This watch may have kept the server from responding to a progress request.
+            Progress.RepeatIfOwed();
+        }
+    }
+
+    private void OnResponse(ServerWatch watch, WatchResponse response)
+    {
+        if (response.Canceled)
+        {
+            OnCanceled(watch, response);
+            return;
+        }
+
+        Progress.HasEvents |= response.Events.Count > 0;
+        try
+        {
+            if (watch.Fragments.Add(response) is { } complete)
+            {
+                Offer(watch, complete);
+            }
+        }
+        catch (RpcException tooLarge)
+        {
+            Remove(watch, ServerWatchEnd.Broken, tooLarge);
+        }
+    }
+
+    private void OnCanceled(ServerWatch watch, WatchResponse response)
+    {
+        if (_streams.HasExpired(response.CancelReason))
+        {
+            // A stream keeps the token with which it was opened.
+            Retire(watch, new OperationCanceledException(response.CancelReason));
+        }
+        else if (response.Created && _created.Count > 0)
+        {
+            // The reason may be a limit of this stream.
+            Remove(watch, ServerWatchEnd.Separated);
+        }
+        else
+        {
+            Offer(watch, response);
+            Remove(watch, ServerWatchEnd.Broken);
         }
     }
 }

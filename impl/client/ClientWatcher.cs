@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using Grpc.Core;
+using System.Runtime.ExceptionServices;
 using Vigil.Api;
 
 namespace Vigil.Client;
@@ -9,19 +9,17 @@ internal sealed class ClientWatcher(
     ClientWatchOptions options,
     long startRevision,
     WatchStreams streams,
-    VigilClientOptions bounds,
     Func<RangeRequest, CancellationToken, Task<RangeResponse>> readAnyway,
     IWatchObserver? observer) : IWatchSource
 {
-    /// <summary>The watch ID in responses to progress requests.</summary>
-    private const long AllWatches = -1;
-
     private readonly WatchCursor _cursor = new(startRevision);
-    private readonly Fragments _fragments = new(bounds.FragmentedBytesMax);
     private readonly ProgressRequests _progress = new();
-    private ClientWatchStream? _stream;
+    private ServerWatch? _watch;
     private StoreMark _store = options.Origin;
     private bool _wasCreated;
+
+    /// <summary>Whether the watch needs a stream of its own.</summary>
+    private bool _isAlone;
 
     /// <summary>The number of consecutive streams that broke before the watch was created.</summary>
     private int _failures;
@@ -44,101 +42,77 @@ internal sealed class ClientWatcher(
         }
         finally
         {
-            _stream?.Dispose();
+            Close();
         }
     }
 
-    public Task RequestProgressAsync(long minRevision) => _progress.RequestAsync(minRevision);
+    public void RequestProgress(ProgressRequest request) => _progress.Add(request);
 
-    /// <summary>Reads the next response, from a new stream if there is none.</summary>
-    /// <returns>Null if the stream broke or the watch was canceled.</returns>
+    /// <summary>Reads the next response, from a new server watch if there is none.</summary>
+    /// <returns>Null if the watch has left its stream or was canceled.</returns>
     private async Task<WatchResponse?> ReadAsync(CancellationToken cancellationToken)
     {
-        var stream = _stream;
-        Exception? failure = null;
+        var endpoint = _watch?.Stream.Endpoint ?? streams.TakeEndpoint();
+        Exception? failure;
         try
         {
-            if (stream is null)
+            var watch = _watch ??= await streams.OpenAsync(
+                endpoint,
+                options.ToRequest(_cursor.Next).CreateRequest,
+                options.RequireLeader,
+                _isAlone,
+                cancellationToken);
+            if (await watch.ReadAsync() is { } response)
             {
-                _stream = stream = await streams.OpenAsync(options.RequireLeader, cancellationToken);
-                await stream.CreateAsync(options.ToRequest(_cursor.Next));
-            }
-
-            if (await stream.WaitAsync())
-            {
-                var response = stream.Take();
-                if (response.Created)
-                {
-                    _progress.SetTarget(ProgressSenderOf(stream));
-                }
-
-                if (response.Canceled && streams.HasExpired(response.CancelReason))
-                {
-                    throw new OperationCanceledException(response.CancelReason);
-                }
-
                 if (response is { Created: true, Canceled: false })
                 {
-                    await MonitorMemberAsync(stream, cancellationToken);
+                    await VerifyMemberAsync(watch, cancellationToken);
                     await VerifyStoreAsync(response.Header, cancellationToken);
                     options.Health?.Connected();
+                    _progress.SetTarget(request => watch.Stream.Progress.Request(watch, request));
                 }
 
-                if (response.Created)
-                {
-                    await _progress.RepeatAsync();
-                }
-
-                return _fragments.Add(response);
+                return response;
             }
+
+            if (watch.End != ServerWatchEnd.Broken)
+            {
+                _isAlone = watch.End == ServerWatchEnd.Separated;
+                Close();
+                _cursor.Resume();
+                return null;
+            }
+
+            failure = watch.Failure;
         }
-        catch (Exception e) when (IsTransient(e))
+        catch (Exception e) when (streams.IsInterruption(e))
         {
-            // Only this stream has ended; the next one may work, unless the watch was canceled.
-            failure = stream?.MonitorFailure ?? e;
+            failure = e;
         }
 
+        if (failure is not null && !streams.IsInterruption(failure))
+        {
+            ExceptionDispatchInfo.Throw(failure);
+        }
+
+        // Only this stream has ended; the next one may work, unless the watch was canceled.
         if (!cancellationToken.IsCancellationRequested)
         {
             options.Health?.Interrupted(failure);
-            await ReplaceAsync(stream, cancellationToken);
+            _watch?.Stream.Break(failure);
+            await ReplaceAsync(endpoint, cancellationToken);
         }
 
         return null;
     }
 
-    private Func<long, Task> ProgressSenderOf(ClientWatchStream stream) => minRevision =>
+    /// <summary>This member may have just failed a probe, so the interruption lasts until it passes one.</summary>
+    private async ValueTask VerifyMemberAsync(ServerWatch watch, CancellationToken cancellationToken)
     {
-        if (stream.MemberRevision >= Math.Max(minRevision, _cursor.Next - 1))
+        if (options.RequireLeader && _failures > 0)
         {
-            return stream.RequestProgressAsync();
+            await watch.Stream.Progress.ReadRevisionAsync(watch, isLinearizable: true, cancellationToken);
         }
-
-        // A lagging member would ignore the request, or respond with a revision that is too old. It has caught up once
-        // it has served a linearizable read. If the read fails, the request is repeated on the next stream.
-        stream.Monitor(async closed =>
-        {
-            await streams.ProbeAsync(stream.Endpoint, options.Range.Key, closed);
-            await stream.RequestProgressAsync();
-        });
-        return Task.CompletedTask;
-    };
-
-    /// <summary>If the watch requires a leader, makes its stream break when the member stops following one.</summary>
-    private async ValueTask MonitorMemberAsync(ClientWatchStream stream, CancellationToken cancellationToken)
-    {
-        if (!options.RequireLeader)
-        {
-            return;
-        }
-
-        if (_failures > 0)
-        {
-            // This may be the member that has just failed a probe, so the interruption lasts until it passes one.
-            await streams.ProbeAsync(stream.Endpoint, options.Range.Key, cancellationToken);
-        }
-
-        stream.Monitor(closed => streams.KeepProbingAsync(stream.Endpoint, options.Range.Key, closed));
     }
 
     /// <summary>A server accepts any start revision, even one that refers to the history of another store.</summary>
@@ -149,17 +123,21 @@ internal sealed class ClientWatcher(
             created, () => readAnyway(StoreMark.Probe(options.Range.Key), cancellationToken));
     }
 
-    private async Task ReplaceAsync(ClientWatchStream? broken, CancellationToken cancellationToken)
+    private void Close()
     {
-        _fragments.Clear();
-        _stream = null;
         _progress.SetTarget(null);
-        _failures++;
+        _watch?.Dispose();
+        _watch = null;
+    }
 
-        broken?.Dispose();
+    private async Task ReplaceAsync(Endpoint failed, CancellationToken cancellationToken)
+    {
+        _failures++;
+        Close();
+        streams.Leave(failed);
         try
         {
-            await streams.LeaveAsync(_failures, cancellationToken);
+            await streams.PauseAsync(_failures, cancellationToken);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
@@ -182,7 +160,7 @@ internal sealed class ClientWatcher(
         if (!response.Created)
         {
             _store = _store.Reached(response.Header.Revision);
-            _progress.OnResponse(isProgress: response.WatchId == AllWatches);
+            _progress.Answer(response);
             return _cursor.Deliver(response, observer);
         }
 
@@ -190,9 +168,7 @@ internal sealed class ClientWatcher(
         {
             // A later call has overtaken the creation, so the watch starts again from the revision before that call.
             (response.Header, _store) = (start, StoreMark.Of(start));
-            _progress.SetTarget(null);
-            _stream?.Dispose();
-            _stream = null;
+            Close();
         }
 
         var isFirst = !_wasCreated;
@@ -201,20 +177,4 @@ internal sealed class ClientWatcher(
         _cursor.Created(response.Header.Revision);
         return isFirst && options.CreatedNotify;
     }
-
-    /// <summary>
-    /// Whether a new stream may succeed, as after one that was not opened in time. A request that this server
-    /// rejected would be rejected by the next one too.
-    /// </summary>
-    /// <remarks>
-    /// <see cref="StatusCode.ResourceExhausted"/> and <see cref="StatusCode.Unknown"/> are not transient: a message
-    /// is too large, or the server has a bug that the next stream would meet again.
-    /// </remarks>
-    private bool IsTransient(Exception failure) =>
-        streams.IsTransient(failure)
-        || failure is OperationCanceledException or RpcException
-        {
-            StatusCode: StatusCode.Cancelled or StatusCode.Internal or StatusCode.Aborted
-                or StatusCode.DeadlineExceeded,
-        };
 }

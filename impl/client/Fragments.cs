@@ -3,53 +3,63 @@ using Vigil.Api;
 
 namespace Vigil.Client;
 
-/// <summary>Reassembles a watch response that the server split into fragments.</summary>
+/// <summary>Turns the fragments of a watch response into responses that have whole revisions.</summary>
+/// <remarks>
+/// etcd puts up to 1,000 revisions into one response, whatever their size. Only the last revision of a fragment can
+/// continue in the next fragment, so only that revision is held back.
+/// </remarks>
+/// <param name="maxBytes">The maximum size of the events that are held back.</param>
 internal sealed class Fragments(int maxBytes)
 {
-    private WatchResponse? _whole;
-    private long _bytes;
+    /// <summary>The events of a revision that might be incomplete.</summary>
+    private List<Event> _held = [];
+    private long _heldBytes;
 
     /// <summary>Adds a response from the stream.</summary>
-    /// <returns>The complete response; null while fragments are missing.</returns>
-    /// <exception cref="RpcException">The fragments exceed the size limit.</exception>
+    /// <returns>A response with the revisions that are now complete; null if there are none.</returns>
+    /// <exception cref="RpcException">A revision exceeds the size limit.</exception>
     public WatchResponse? Add(WatchResponse part)
     {
-        if (_whole is null && !part.Fragment)
+        if (!part.Fragment && (_held.Count == 0 || part.Events.Count == 0))
         {
             return part;
         }
 
-        _bytes += part.CalculateSize();
-        if (_bytes > maxBytes)
+        var complete = new WatchResponse { Header = part.Header, WatchId = part.WatchId };
+        foreach (var change in part.Events)
+        {
+            if (_held.Count > 0 && _held[0].Kv.ModRevision != change.Kv.ModRevision)
+            {
+                Release(complete);
+            }
+
+            Hold(change);
+        }
+
+        if (!part.Fragment)
+        {
+            Release(complete);
+        }
+
+        return complete.Events.Count > 0 ? complete : null;
+    }
+
+    private void Hold(Event change)
+    {
+        _held.Add(change);
+        _heldBytes += change.CalculateSize();
+        if (_heldBytes > maxBytes)
         {
             throw new RpcException(new Status(
                 StatusCode.ResourceExhausted,
-                $"A watch response in fragments is larger than {maxBytes} bytes; raise FragmentedBytesMax."));
+                $"The events of revision {change.Kv.ModRevision} are larger than {maxBytes} bytes. Raise"
+                + " FragmentedBytesMax, or watch fewer keys or without PrevKv."));
         }
-
-        if (_whole is null)
-        {
-            _whole = part;
-        }
-        else
-        {
-            _whole.Events.Add(part.Events);
-        }
-
-        return part.Fragment ? null : Take(_whole);
     }
 
-    /// <summary>Discards the fragments of a stream that broke within a response.</summary>
-    public void Clear()
+    private void Release(WatchResponse complete)
     {
-        _whole = null;
-        _bytes = 0;
-    }
-
-    private WatchResponse Take(WatchResponse whole)
-    {
-        whole.Fragment = false;
-        Clear();
-        return whole;
+        complete.Events.Add(_held);
+        (_held, _heldBytes) = ([], 0);
     }
 }

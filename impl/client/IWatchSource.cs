@@ -17,10 +17,8 @@ internal interface IWatchSource
     IAsyncEnumerable<WatchResponse> ReadAllAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// Requests the watch's progress. It arrives as a progress response, on another stream if this one breaks.
+    /// Requests the watch's progress. It arrives as a progress response, on another stream if this one breaks. A source
+    /// also delivers progress that nobody has requested.
     /// </summary>
-    /// <param name="minRevision">
-    /// The caller can't use a response below this revision, because it starts later than this source.
-    /// </param>
-    Task RequestProgressAsync(long minRevision = 0);
+    void RequestProgress(ProgressRequest request);
 }

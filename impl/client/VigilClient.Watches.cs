@@ -19,7 +19,11 @@ public sealed partial class VigilClient
     /// </para>
     /// <para>
     /// When the stream fails or the server has no leader, the watch resumes transparently on the next server, after the
-    /// last delivered event. The client reads responses from the server only as fast as you consume them.
+    /// last delivered event. The position of a watch without events advances about every 10 seconds.
+    /// </para>
+    /// <para>
+    /// The watches of a client share a stream. A watch whose consumer falls behind continues on a stream of its own,
+    /// which the client reads only as fast as you consume the responses.
     /// </para>
     /// </remarks>
     /// <param name="options">The keys to watch, the start revision and other options.</param>
@@ -70,15 +74,12 @@ public sealed partial class VigilClient
                 : new MergedWatcher(
                     watch, start, _hub, (own, from) => Open(own, from, observer), ReadAsync, ReadAnywayAsync),
             ReadAsync,
-            ReadAnywayAsync);
+            _snapshots.ReadSnapshotAsync);
         return new WatchHandle(feed, cancellationToken);
     }
 
-    private ClientWatcher Open(ClientWatchOptions options, long startRevision, IWatchObserver? observer)
-    {
-        var streams = new WatchStreams(_endpoints, _options, _headers, _time, _backoff);
-        return new ClientWatcher(options, startRevision, streams, _options, ReadAnywayAsync, observer);
-    }
+    private ClientWatcher Open(ClientWatchOptions options, long startRevision, IWatchObserver? observer) =>
+        new(options, startRevision, _watchStreams, ReadAnywayAsync, observer);
 
     private static AsyncUnaryCall<RangeResponse> SendRange(Endpoint endpoint, RangeRequest range, CallOptions call) =>
         endpoint.Kv.RangeAsync(range, call);

@@ -42,6 +42,8 @@ public sealed partial class VigilClient : IAsyncDisposable, IDisposable
 
     /// <summary>Sends the reads of watches, which need not follow the start of any watch.</summary>
     private readonly Requests _watchRequests;
+    private readonly WatchStreams _watchStreams;
+    private readonly RangePages _snapshots;
     private readonly ServerStreams _streams;
     private readonly LeaseKeeper _leases;
 
@@ -140,6 +142,9 @@ public sealed partial class VigilClient : IAsyncDisposable, IDisposable
         _headers = headers;
         _watchRequests = new Requests(_endpoints, options, _headers, time, _backoff);
         WatchStarts = watchStarts ?? new WatchStarts(_watchRequests, time, options.WatchStartDelay);
+        _watchStreams = new WatchStreams(_endpoints, options, _headers, time, _backoff);
+        _snapshots = CreatePages(watchStarts: null);
+        Pages = CreatePages(WatchStarts);
         _requests = new Requests(_endpoints, options, _headers, time, _backoff, WatchStarts);
         _streams = new ServerStreams(_endpoints, _headers, options.AttemptsMax, WatchStarts);
         _leases = new LeaseKeeper(_endpoints, options, _headers, time, _backoff);
@@ -174,6 +179,9 @@ public sealed partial class VigilClient : IAsyncDisposable, IDisposable
     /// <summary>Sends requests that are retried for as long as no server can be reached.</summary>
     internal RetryForever RetryForever { get; }
 
+    /// <summary>Reads ranges of any size.</summary>
+    internal RangePages Pages { get; }
+
     /// <summary>The watches that don't know their start yet. A client shares them with its namespaces.</summary>
     internal WatchStarts WatchStarts { get; }
 
@@ -205,6 +213,9 @@ public sealed partial class VigilClient : IAsyncDisposable, IDisposable
             connection.Dispose();
         }
     }
+
+    private RangePages CreatePages(WatchStarts? watchStarts) => new(
+        limits => new Requests(_endpoints, limits, _headers, _time, _backoff, watchStarts), _options, _time, _backoff);
 
     private async ValueTask EndAsync()
     {

@@ -8,7 +8,8 @@ public sealed record VigilClientOptions
 {
     /// <summary>Gets the time limit for a request, including all its attempts. The default is 5 seconds.</summary>
     /// <remarks>
-    /// The limit also applies to opening the stream of a watch. The value must be positive, or
+    /// The limit also applies to the creation of a watch, and to each page of a snapshot or a scan. If a page times out
+    /// although its server is reachable, the limit doubles for that range. The value must be positive, or
     /// <see cref="Timeout.InfiniteTimeSpan"/> for no limit.
     /// </remarks>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(5);
@@ -41,10 +42,11 @@ public sealed record VigilClientOptions
     public TimeSpan BackoffMax { get; init; } = TimeSpan.FromSeconds(3);
 
     /// <summary>
-    /// Gets the maximum total size, in bytes, of a response that arrives in fragments. The default is 256 MiB, and the
-    /// minimum is 1.
+    /// Gets the maximum size, in bytes, of the events of one revision that arrive in fragments. The default is
+    /// <see cref="int.MaxValue"/>, and the minimum is 1.
     /// </summary>
-    public int FragmentedBytesMax { get; init; } = 256 * 1024 * 1024;
+    /// <remarks>A watch delivers each revision whole, so it fails if a revision is larger.</remarks>
+    public int FragmentedBytesMax { get; init; } = int.MaxValue;
 
     /// <summary>
     /// Gets the name of the user to log in as. If the value is <see langword="null"/>, the client does not log in.
@@ -80,18 +82,17 @@ public sealed record VigilClientOptions
     public bool MergeWatches { get; init; }
 
     /// <summary>
-    /// Gets the maximum number of events that the client buffers for one consumer of a shared watch. The default is
-    /// 4,096, and the minimum is 1.
+    /// Gets the maximum number of events that the client buffers for one consumer of a shared stream or watch. The
+    /// default is 4,096, and the minimum is 1.
     /// </summary>
     /// <remarks>
-    /// A single response can exceed the limit. A consumer that falls further behind continues on its own server-side
-    /// watch.
+    /// A single response can exceed the limit. A consumer that falls further behind continues on its own stream.
     /// </remarks>
     public int SharedEventsMax { get; init; } = 4096;
 
     /// <summary>
-    /// Gets the maximum number of bytes that the client buffers for one consumer of a shared watch. The default is 4
-    /// MiB, and the minimum is 1.
+    /// Gets the maximum number of bytes that the client buffers for one consumer of a shared stream or watch. The
+    /// default is 4 MiB, and the minimum is 1.
     /// </summary>
     /// <remarks>The limit works in the same way as <see cref="SharedEventsMax"/>.</remarks>
     public long SharedBytesMax { get; init; } = 4 * 1024 * 1024;
@@ -129,6 +130,12 @@ public sealed record VigilClientOptions
     /// read the revision only before a later call.
     /// </summary>
     internal TimeSpan? WatchStartDelay { get; init; }
+
+    /// <summary>
+    /// The time between the checks of a watch stream. With <see cref="Timeout.InfiniteTimeSpan"/>, a stream has no
+    /// timers, so it also doesn't repeat progress requests.
+    /// </summary>
+    internal TimeSpan WatchCheckInterval { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>The metadata of every call; null for none.</summary>
     internal Metadata? Headers => RequireLeader ? LeaderRequired : null;

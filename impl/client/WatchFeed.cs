@@ -11,15 +11,16 @@ namespace Vigil.Client;
 /// <param name="options">What the watch delivers.</param>
 /// <param name="open">Opens a watch from a revision.</param>
 /// <param name="read">Reads keys; fails if no server answers in time.</param>
-/// <param name="readAnyway">Reads keys; retries for as long as no server can be reached.</param>
+/// <param name="readSnapshot">See <see cref="RangePages.ReadSnapshotAsync"/>.</param>
 internal sealed class WatchFeed(
     ClientWatchOptions options,
     Func<ClientWatchOptions, long, IWatchSource> open,
     Func<RangeRequest, CancellationToken, Task<RangeResponse>> read,
-    Func<RangeRequest, CancellationToken, Task<RangeResponse>> readAnyway)
+    Func<RangeRequest, bool, CancellationToken, Task<RangeResponse>> readSnapshot)
 {
     private readonly ProgressRequests _progress = new();
     private bool _wasCreated;
+    private long? _saved;
 
     /// <summary>The store to which the start revision of the next source refers.</summary>
     private StoreMark _origin = options.Origin;
@@ -51,7 +52,7 @@ internal sealed class WatchFeed(
         if (start is null && (options.SnapshotFirst || options.FromLastRevision))
         {
             var first = options.SnapshotFirst
-                ? await ReadSnapshotAsync(read, cancellationToken)
+                ? await ReadSnapshotAsync(waitsForServer: false, cancellationToken)
                 : await ReadNewestAsync(cancellationToken);
             _origin = StoreMark.Of(first.Header);
             start = first.Header.Revision + 1;
@@ -62,7 +63,7 @@ internal sealed class WatchFeed(
         start ??= options.StartRevision;
         while (true)
         {
-            var source = await OpenAsync(start.Value);
+            var source = Open(start.Value);
             var responses = source.ReadAllAsync(cancellationToken).GetAsyncEnumerator(cancellationToken);
             try
             {
@@ -79,9 +80,18 @@ internal sealed class WatchFeed(
                         }
                     }
 
-                    _progress.OnResponse(responses.Current.IsProgressNotify);
-                    yield return responses.Current;
-                    await SaveAsync(source.Next, cancellationToken);
+                    // Each progress request gets a notification. Unwanted progress only moves the position.
+                    var answered = _progress.Answer(responses.Current);
+                    do
+                    {
+                        if (answered > 0 || options.ProgressNotify || !responses.Current.IsProgressNotify)
+                        {
+                            yield return responses.Current;
+                        }
+
+                        await SaveAsync(source.Next, cancellationToken);
+                    }
+                    while (--answered > 0);
                 }
             }
             finally
@@ -96,7 +106,7 @@ internal sealed class WatchFeed(
             }
 
             // The watch must survive unreachable servers here too, as it survives broken streams.
-            var snapshot = await ReadSnapshotAsync(readAnyway, cancellationToken);
+            var snapshot = await ReadSnapshotAsync(waitsForServer: true, cancellationToken);
             start = snapshot.Header.Revision + 1;
             yield return snapshot;
             await SaveAsync(start.Value, cancellationToken);
@@ -104,16 +114,15 @@ internal sealed class WatchFeed(
         }
     }
 
-    public Task RequestProgressAsync() => _progress.RequestAsync();
+    public void RequestProgress() => _progress.Add(new ProgressRequest());
 
-    private async Task<IWatchSource> OpenAsync(long start)
+    private IWatchSource Open(long start)
     {
         // A watch from the current revision starts where it was created, so that revision must be saved.
         var isWanted = options.CreatedNotify || (options.CursorStore is not null && start == 0);
         var source = open(options with { CreatedNotify = isWanted && !_wasCreated, Origin = _origin }, start);
         _wasCreated = true;
-        _progress.SetTarget(source.RequestProgressAsync);
-        await _progress.RepeatAsync();
+        _progress.SetTarget(source.RequestProgress);
         return source;
     }
 
@@ -131,12 +140,9 @@ internal sealed class WatchFeed(
         }
     }
 
-    private async Task<WatchResponse> ReadSnapshotAsync(
-        Func<RangeRequest, CancellationToken, Task<RangeResponse>> readRange, CancellationToken cancellationToken)
+    private async Task<WatchResponse> ReadSnapshotAsync(bool waitsForServer, CancellationToken cancellationToken)
     {
-        var request = options.ToRangeRequest();
-        request.Limit = 0;
-        var range = await readRange(request, cancellationToken);
+        var range = await readSnapshot(options.ToRangeRequest(), waitsForServer, cancellationToken);
         return new WatchResponse { Header = range.Header, Snapshot = range };
     }
 
@@ -177,9 +183,10 @@ internal sealed class WatchFeed(
     /// <summary>Called when the consumer requests the next response, and so has processed the previous one.</summary>
     private async ValueTask SaveAsync(long next, CancellationToken cancellationToken)
     {
-        if (options.CursorStore is { } store)
+        if (options.CursorStore is { } store && next != _saved)
         {
             await store.SaveAsync(options.CursorName, next, cancellationToken);
+            _saved = next;
         }
     }
 }

@@ -22,15 +22,17 @@ public sealed class WatchHandle : IAsyncEnumerable<WatchResponse>
 
     /// <summary>Requests a progress notification, which the watch delivers as a response without events.</summary>
     /// <remarks>
-    /// The notification arrives after all events up to its revision. No notification arrives while the watch waits for
-    /// a start revision in the future. You can call this method at any time, including concurrently with the
-    /// enumeration.
+    /// The notification arrives after all events up to its revision. That revision includes every write that completed
+    /// before the call, unless <see cref="ClientWatchOptions.RequireLeader"/> is <see langword="false"/>. No
+    /// notification arrives while the watch waits for a start revision in the future. You can call this method at any
+    /// time, including concurrently with the enumeration.
     /// </remarks>
     public Task RequestProgressAsync()
     {
         using (CallerContext.Leave())
         {
-            return _feed.RequestProgressAsync();
+            _feed.RequestProgress();
+            return Task.CompletedTask;
         }
     }
 

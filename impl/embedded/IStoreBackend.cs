@@ -27,6 +27,10 @@ internal interface IStoreBackend : IAsyncDisposable
 
     Task<RangeResult> GetAsync(RangeOp request, CancellationToken cancellationToken);
 
+    /// <summary>Enumerates a range in pages at one revision. It is sorted by key, and has no limit or filter.</summary>
+    IAsyncEnumerable<RangeResult> ReadPagesAsync(RangeOp request, CancellationToken cancellationToken) =>
+        RangeScan.ReadPagesAsync(this, request, cancellationToken);
+
     Task<PutResult> PutAsync(PutOp request, CancellationToken cancellationToken);
 
     Task<DeleteRangeResult> DeleteAsync(DeleteRangeOp request, CancellationToken cancellationToken);

@@ -18,17 +18,14 @@ internal static class RangeScan
         var remaining = request.Limit > 0 ? request.Limit : long.MaxValue;
 
         // The pages have no filters, because etcd visits the whole range for each filtered read.
-        var next = new RangeOp(request.Range)
+        var whole = new RangeOp(request.Range)
         {
             Revision = request.Revision,
             SortOrder = request.SortOrder == SortOrder.Ascend ? SortOrder.None : request.SortOrder,
             KeysOnly = request.KeysOnly,
-            Limit = FirstPageKeys,
-            SkipsCount = true,
         };
-        while (true)
+        await foreach (var page in backend.ReadPagesAsync(whole, cancellationToken))
         {
-            var page = await backend.GetAsync(next, cancellationToken);
             hold?.Renew();
             foreach (var pair in page.Kvs.Where(pair => PassesFilters(pair, request)))
             {
@@ -40,7 +37,18 @@ internal static class RangeScan
                     yield break;
                 }
             }
+        }
+    }
 
+    /// <summary>Reads the pages of a store in this process, for which a page costs only its own keys.</summary>
+    public static async IAsyncEnumerable<RangeResult> ReadPagesAsync(
+        IStoreBackend backend, RangeOp request, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var next = request with { Limit = FirstPageKeys, SkipsCount = true };
+        while (true)
+        {
+            var page = await backend.GetAsync(next, cancellationToken);
+            yield return page;
             if (!page.More)
             {
                 yield break;

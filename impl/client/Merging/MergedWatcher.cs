@@ -57,7 +57,7 @@ internal sealed class MergedWatcher(
     }
 
     /// <inheritdoc/>
-    public Task RequestProgressAsync(long minRevision) => _progress.RequestAsync(minRevision);
+    public void RequestProgress(ProgressRequest request) => _progress.Add(request);
 
     /// <summary>
     /// Determines the start revision of a watch from the current one, since a shared watch may lag behind. Also
@@ -104,7 +104,11 @@ internal sealed class MergedWatcher(
                 await VerifyStoreAsync(readAnyway, cancellationToken);
             }
 
-            await _progress.RepeatAsync();
+            _progress.SetTarget(request =>
+            {
+                hub.Want(subscription, request);
+                shared.RequestProgress(request);
+            });
             while (true)
             {
                 var (response, _, isOver) = hub.Take(subscription);
@@ -126,7 +130,7 @@ internal sealed class MergedWatcher(
                 }
 
                 Next = After(response);
-                _progress.OnResponse(response.IsProgressNotify);
+                _progress.Answer(response);
                 yield return response;
             }
         }
@@ -144,15 +148,18 @@ internal sealed class MergedWatcher(
     {
         var own = open(options with { CreatedNotify = true, Origin = _store }, Next);
         _own = own;
-        _progress.SetTarget(own.RequestProgressAsync);
-        await _progress.RepeatAsync();
+        _progress.SetTarget(request =>
+        {
+            request.MinRevision = 0;
+            own.RequestProgress(request);
+        });
         await foreach (var response in own.ReadAllAsync(cancellationToken))
         {
             _store = _store.Reached(response.Header.Revision);
             if (!response.Created)
             {
                 Next = own.Next;
-                _progress.OnResponse(response.IsProgressNotify);
+                _progress.Answer(response);
                 yield return response;
             }
 
@@ -167,7 +174,7 @@ internal sealed class MergedWatcher(
     private void Join(SharedWatch shared, Subscription subscription)
     {
         (_shared, _subscription) = (shared, subscription);
-        _progress.SetTarget(minRevision => shared.RequestProgressAsync(Math.Max(minRevision, hub.Want(subscription))));
+        _progress.SetTarget(null);
     }
 
     private (SharedWatch Watch, Subscription Subscription)? TakeJoined() =>

@@ -74,7 +74,7 @@ internal sealed class SharedWatch : IWatchHealth
 
     public void End() => _end.Cancel();
 
-    public Task RequestProgressAsync(long minRevision) => _source.RequestProgressAsync(minRevision);
+    public void RequestProgress(ProgressRequest request) => _source.RequestProgress(request);
 
     /// <inheritdoc/>
     public void Interrupted(Exception? cause) => ListHealth().ForEach(health => health.Interrupted(cause));

@@ -1,5 +1,4 @@
 using Vigil.Api;
-using Vigil.Seams;
 
 namespace Vigil.Client.Merging;
 
@@ -8,13 +7,7 @@ namespace Vigil.Client.Merging;
 /// </summary>
 internal sealed class Subscription(ClientWatchOptions wanted, long from, VigilClientOptions bounds)
 {
-    /// <summary>Each size is stored, because another consumer can modify the shared events.</summary>
-    private readonly Queue<(WatchResponse Response, int Bytes)> _waiting = new();
-
-    /// <summary>The response that was buffered last, if it is a progress response.</summary>
-    private WatchResponse? _lastProgress;
-    private int _events;
-    private long _bytes;
+    private readonly ResponseBuffer _buffer = new(bounds);
     private volatile TaskCompletionSource? _reader;
 
     /// <summary>
@@ -37,8 +30,8 @@ internal sealed class Subscription(ClientWatchOptions wanted, long from, VigilCl
     /// <summary>True if it ended because the consumer was too slow.</summary>
     public bool IsFull { get; private set; }
 
-    /// <summary>Set by a progress request.</summary>
-    public bool WantsProgress { get; set; } = wanted.ProgressNotify;
+    /// <summary>The consumer's progress requests that no buffered response answers.</summary>
+    public List<ProgressRequest> Requests { get; } = [];
 
     /// <summary>
     /// Buffers the requested events of a response. If they don't fit, buffers nothing and ends the subscription.
@@ -59,9 +52,7 @@ internal sealed class Subscription(ClientWatchOptions wanted, long from, VigilCl
 
         var mine = Filter(response);
         var last = response.Events[^1].Kv.ModRevision;
-        var bytes = mine.CalculateSize();
-        if (mine.Events.Count > 0 && _waiting.Count > 0
-            && (_events + mine.Events.Count > bounds.SharedEventsMax || _bytes + bytes > bounds.SharedBytesMax))
+        if (mine.Events.Count > 0 && !_buffer.TryAdd(mine))
         {
             // The buffer is not empty, so its reader is not waiting.
             IsOver = IsFull = true;
@@ -70,59 +61,32 @@ internal sealed class Subscription(ClientWatchOptions wanted, long from, VigilCl
 
         _first = Math.Max(_first, last + 1);
         Next = _first;
-        if (mine.Events.Count == 0)
-        {
-            return false;
-        }
-
-        _waiting.Enqueue((mine, bytes));
-        _lastProgress = null;
-        _events += mine.Events.Count;
-        _bytes += bytes;
-        return true;
+        return mine.Events.Count > 0;
     }
 
     /// <summary>Takes the oldest buffered response; null if there is none.</summary>
-    public WatchResponse? Take()
-    {
-        if (!_waiting.TryDequeue(out var oldest))
-        {
-            return null;
-        }
-
-        _events -= oldest.Response.Events.Count;
-        _bytes -= oldest.Bytes;
-        Invariant.Holds(_events > 0 || _bytes == 0, "A buffer without events has a size.");
-        return oldest.Response;
-    }
+    public WatchResponse? Take() => _buffer.Take();
 
     /// <summary>The completion that the reader must wait for; null if it need not wait.</summary>
-    public TaskCompletionSource? Await() => _waiting.Count > 0 || IsOver
+    public TaskCompletionSource? Await() => !_buffer.IsEmpty || IsOver
         ? null
         : _reader = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Wakes the reader. Must be called outside the lock.</summary>
     public void Wake() => _reader?.TrySetResult();
 
+    /// <remarks>An old etcd's response to the request of another consumer may be ahead of events.</remarks>
     private bool OfferProgress(WatchResponse response)
     {
-        if (!WantsProgress || response.Header.Revision + 1 < Next)
+        var isForOthers = response.WatchId == ClientWatchStream.AllWatches && Requests.Count == 0;
+        if (isForOthers || response.Header.Revision + 1 < Next)
         {
             return false;
         }
 
         Next = response.Header.Revision + 1;
-        WantsProgress = wanted.ProgressNotify;
-        if (_waiting.Count >= bounds.SharedEventsMax && _lastProgress is { } unread)
-        {
-            // The consumer may have requested this response, so it must not be dropped.
-            unread.Header = response.Header;
-            return false;
-        }
-
-        _lastProgress = new WatchResponse { Header = response.Header, WatchId = response.WatchId };
-        _waiting.Enqueue((_lastProgress, 0));
-        return true;
+        Requests.RemoveAll(request => request.IsAnsweredBy(response.Header.Revision));
+        return _buffer.TryAdd(new WatchResponse { Header = response.Header, WatchId = response.WatchId });
     }
 
     private WatchResponse Filter(WatchResponse response)

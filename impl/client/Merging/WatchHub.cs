@@ -107,13 +107,13 @@ internal sealed class WatchHub(
         return !cancellationToken.IsCancellationRequested;
     }
 
-    /// <summary>Records a progress request, and returns the lowest revision that its response can have.</summary>
-    public long Want(Subscription subscription)
+    /// <summary>Records a progress request, and the lowest revision that its response can have.</summary>
+    public void Want(Subscription subscription, ProgressRequest request)
     {
         lock (_gate)
         {
-            subscription.WantsProgress = true;
-            return subscription.Next - 1;
+            subscription.Requests.Add(request);
+            request.MinRevision = subscription.Next - 1;
         }
     }
 

@@ -39,6 +39,9 @@ internal sealed class RemoteBackend(RemoteConnection connection) : IStoreBackend
             },
             cancellationToken);
 
+    public IAsyncEnumerable<RangeResult> ReadPagesAsync(RangeOp request, CancellationToken cancellationToken) =>
+        RemoteScan.ReadPagesAsync(connection, request, cancellationToken);
+
     public Task<PutResult> PutAsync(PutOp request, CancellationToken cancellationToken) =>
         connection.CallAsync(
             async token =>

@@ -65,7 +65,7 @@ internal sealed class ClientReader(
 
     public Task RequestProgressAsync()
     {
-        _checker.RequestProgress(acceptsOlder: limits.MergeWatches);
+        _checker.RequestProgress();
         return _handle.RequestProgressAsync();
     }
 
@@ -75,8 +75,8 @@ internal sealed class ClientReader(
         var savesCursor = _options.CursorStore is not null;
 
         // With a saved position, the options are unchanged, because the position must override them.
-        await (savesCursor && _processed is { } saved
-            ? StartAsync(_checker.ResumeFrom(saved), _options)
+        await (savesCursor && _processed is { } processed
+            ? StartAsync(_checker.ResumeFrom(await LoadPositionAsync(processed)), _options)
             : StartAsync(_checker.ResumeFrom(_checker.Watch.Next), _options.RequireLeader, savesCursor));
     }
 
@@ -87,6 +87,14 @@ internal sealed class ClientReader(
     }
 
     private static long SizeOf(KeyValue? pair) => pair is null ? 0 : pair.Key.Length + pair.Value.Length;
+
+    /// <summary>A position advances without its reader, but only over revisions that have nothing to deliver.</summary>
+    private async Task<long> LoadPositionAsync(long processed)
+    {
+        var saved = await _options.CursorStore!.LoadAsync(_options.CursorName, CancellationToken.None) ?? 0;
+        var skips = _checker.Watch.From(processed).Undelivered(model).Any(change => change.Revision < saved);
+        return saved > processed && saved <= model.State.Revision + 1 && !skips ? saved : processed;
+    }
 
     private Task StartAsync(WatchRequest request, ClientWatchOptions options)
     {

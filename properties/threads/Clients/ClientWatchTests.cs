@@ -104,7 +104,8 @@ public sealed class ClientWatchTests
         public HubConsumers()
         {
             Hub = new WatchHub(Log.Open, new VigilClientOptions { SharedEventsMax = 1 }, new PoolSpawner());
-            Open((options, stop) => new WatchHandle(new WatchFeed(options, Merge, Log.ReadAsync, Log.ReadAsync), stop));
+            Open((options, stop) => new WatchHandle(
+                new WatchFeed(options, Merge, Log.ReadAsync, (range, _, token) => Log.ReadAsync(range, token)), stop));
         }
 
         public RevisionLog Log { get; } = new();

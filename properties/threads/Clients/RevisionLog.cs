@@ -49,18 +49,19 @@ internal sealed class RevisionLog
     {
         private readonly int _failuresBefore = Volatile.Read(ref log._failures);
         private long _next = start;
-        private bool _owesProgress;
+        private int _owesProgress;
+        private int _paidProgress;
 
         public long Next => Volatile.Read(ref _next);
 
         private bool HasFailed =>
             options.Health is SharedWatch && Volatile.Read(ref log._failures) > _failuresBefore;
 
-        public Task RequestProgressAsync(long minRevision)
+        public void RequestProgress(ProgressRequest request)
         {
-            Volatile.Write(ref _owesProgress, true);
+            request.Bound(log.Revision);
+            Interlocked.Increment(ref _owesProgress);
             log.WakeAll();
-            return Task.CompletedTask;
         }
 
         public async IAsyncEnumerable<WatchResponse> ReadAllAsync(
@@ -70,6 +71,7 @@ internal sealed class RevisionLog
             while (true)
             {
                 var changed = Volatile.Read(ref log._changed).Task;
+                var owesProgress = Volatile.Read(ref _owesProgress);
                 var response = new WatchResponse { Header = new ResponseHeader { Revision = log.Revision } };
                 if (HasFailed)
                 {
@@ -82,8 +84,9 @@ internal sealed class RevisionLog
                     response.Events.Add(new Event { Kv = PairAt(revision) });
                     yield return response;
                 }
-                else if (Interlocked.Exchange(ref _owesProgress, false))
+                else if (owesProgress > _paidProgress)
                 {
+                    _paidProgress = owesProgress;
                     yield return response;
                 }
                 else

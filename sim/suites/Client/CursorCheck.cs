@@ -4,8 +4,9 @@ namespace Vigil.Sim.Suites;
 
 /// <summary>Checks the position that a watch has saved when its user is interrupted.</summary>
 /// <param name="request">The watch's first request.</param>
+/// <param name="store">The history of the watch.</param>
 /// <param name="fail">Reports a violation.</param>
-internal sealed class CursorCheck(WatchRequest request, Action<string> fail)
+internal sealed class CursorCheck(WatchRequest request, ModelStore store, Action<string> fail)
 {
     /// <summary>The revision after the last response that the user has processed; null before the first.</summary>
     private long? _done;
@@ -29,7 +30,7 @@ internal sealed class CursorCheck(WatchRequest request, Action<string> fail)
                     + $"and would resume from {saved}");
             }
         }
-        else if (saved != _done && !(isFromRequest && saved == request.StartRevision))
+        else if (saved != _done && !IsEquivalent(saved, isFromRequest ? request.StartRevision : _done))
         {
             fail($"a watch's user has processed all revisions below {_done}, but would resume from {saved}");
         }
@@ -42,4 +43,9 @@ internal sealed class CursorCheck(WatchRequest request, Action<string> fail)
 
     /// <summary>Records that the user has processed the last response of a watch.</summary>
     public void Done(WatchChecker watch) => _done = watch.IsStarted ? watch.Next : _done;
+
+    /// <summary>A position advances without its user, but only over revisions that have nothing to deliver.</summary>
+    private bool IsEquivalent(long? saved, long? done) => done is { } next && saved >= next
+        && saved <= store.Revision + 1
+        && !new WatchChecker(request).From(next).Undelivered(store).Any(change => change.Revision < saved);
 }

@@ -94,6 +94,7 @@ internal sealed class FakeServers
         KV.BindService(server, Keys);
         Lease.BindService(server, Leases);
         Watch.BindService(server, Watches);
+        Maintenance.BindService(server, new FakeVersions(ResponseFaults));
         _network.Listen(server);
         return process;
     }

@@ -10,22 +10,15 @@ internal sealed class FakeWatches(
     /// <summary>The watch ID in responses to progress requests.</summary>
     private const long AllWatches = -1;
 
-    /// <summary>
-    /// The first number for split responses, chosen so that all numbers take the same number of bytes.
-    /// </summary>
-    private const ulong FirstSplit = 1UL << 40;
+    /// <summary>The member ID that marks the header of a split response.</summary>
+    private const ulong Split = 1;
 
-    /// <summary>The total size of each split response, by number.</summary>
-    private readonly List<long> _split = [];
+    /// <summary>The size in bytes of the largest revision in a split response; 0 when none was split.</summary>
+    public long MaxSplitBytes { get; private set; }
 
-    /// <summary>The largest total size of a split response in bytes; 0 when none was split.</summary>
-    public long MaxSplitBytes => _split.DefaultIfEmpty(0).Max();
-
-    /// <summary>
-    /// The total size of a split response, identified by the number in its header; 0 for one that was not split.
-    /// </summary>
-    public long BytesOf(WatchResponse response) =>
-        response.Header.ClusterId == 0 ? 0 : _split[(int)(response.Header.ClusterId - FirstSplit)];
+    /// <summary>The size of the largest revision in a response; 0 if the response was not split.</summary>
+    public static long SplitBytesOf(WatchResponse response) =>
+        response.Header.MemberId == Split ? LargestRevisionOf(response.Events) : 0;
 
     /// <inheritdoc/>
     public override async Task Watch(
@@ -33,30 +26,9 @@ internal sealed class FakeWatches(
         IServerStreamWriter<WatchResponse> responses,
         ServerCallContext context)
     {
-        if (!await requests.MoveNext(context.CancellationToken) || requests.Current.CreateRequest is not { } watch)
-        {
-            return;
-        }
-
-        await trouble.InjectAsync(context, isWatch: true);
-        var next = watch.StartRevision == 0 ? history.Revision + 1 : watch.StartRevision;
-        await responses.WriteAsync(
-            new WatchResponse { Header = HeaderOf(history.Revision), Created = true }, context.CancellationToken);
-        if (next < history.Model.CompactRevision)
-        {
-            await responses.WriteAsync(
-                new WatchResponse
-                {
-                    Header = HeaderOf(history.Revision),
-                    Canceled = true,
-                    CompactRevision = history.Model.CompactRevision,
-                },
-                context.CancellationToken);
-            return;
-        }
-
-        var asked = 0;
-        var hasLeft = false;
+        var stream = new Stream(responses, context);
+        var unserved = new Queue<WatchRequest>();
+        var (asked, hasLeft) = (0, false);
         var bell = new TaskCompletionSource();
         history.Changed += Ring;
         try
@@ -65,45 +37,19 @@ internal sealed class FakeWatches(
             while (!hasLeft)
             {
                 var wake = bell.Task;
-                if (watch.StartRevision is 0 or > 2 && trouble.Repeats())
+                if (unserved.TryDequeue(out var request))
                 {
-                    // Resend events that the client already has or never wanted: their revisions were sent before, or
-                    // are below the start revision.
-                    await responses.WriteAsync(
-                        new WatchResponse { Header = HeaderOf(1) }, context.CancellationToken);
-                    next = Math.Max(1, next - 1 - below("again", 3));
+                    asked += request.ProgressRequest is null ? 0 : 1;
+                    await ServeAsync(stream, request);
                 }
-
-                if (next <= history.Revision)
+                else if (stream.Watchers.FindAll(watcher => watcher.Next <= history.Revision) is [_, ..] behind)
                 {
-                    var last = Math.Min(history.Revision, next + below("revisions", 3));
-                    await trouble.InjectAsync(context, isWatch: true);
-                    if (history.Read(watch, next, last).ToList() is { Count: > 0 } events)
-                    {
-                        await SendAsync(responses, watch, events, context);
-                    }
-
-                    next = last + 1;
-                    await trouble.InjectAsync(context, isWatch: true);
-                    if (trouble.Cancels() is { } reason)
-                    {
-                        await responses.WriteAsync(
-                            new WatchResponse
-                            {
-                                Header = HeaderOf(history.Revision),
-                                Canceled = true,
-                                CancelReason = reason,
-                            },
-                            context.CancellationToken);
-                        return;
-                    }
+                    await AdvanceAsync(stream, behind[below("watcher", behind.Count)]);
                 }
                 else if (asked > 0)
                 {
                     asked--;
-                    await responses.WriteAsync(
-                        new WatchResponse { Header = HeaderOf(history.Revision), WatchId = AllWatches },
-                        context.CancellationToken);
+                    await stream.SendAsync(ResponseOf(AllWatches));
                 }
                 else
                 {
@@ -131,7 +77,7 @@ internal sealed class FakeWatches(
             {
                 while (await requests.MoveNext(context.CancellationToken))
                 {
-                    asked += requests.Current.ProgressRequest is null ? 0 : 1;
+                    unserved.Enqueue(requests.Current);
                     Ring();
                 }
             }
@@ -144,35 +90,109 @@ internal sealed class FakeWatches(
         }
     }
 
-    private async Task SendAsync(
-        IServerStreamWriter<WatchResponse> responses,
-        WatchCreateRequest watch,
-        List<Event> events,
-        ServerCallContext context)
+    private static long LargestRevisionOf(IEnumerable<Event> events) => events
+        .GroupBy(static change => change.Kv.ModRevision)
+        .Max(static revision => revision.Sum(static change => change.CalculateSize()));
+
+    private async Task ServeAsync(Stream stream, WatchRequest request)
     {
-        if (!watch.Fragment || events.Count < 2 || below("fragments", 2) == 0)
+        if (request.CreateRequest is { } create)
         {
-            await responses.WriteAsync(ResponseOf(events), context.CancellationToken);
-            return;
-        }
+            await trouble.InjectAsync(stream.Context, isWatch: true);
+            var watcher = new Watcher(stream.NextId++, create)
+            {
+                Next = create.StartRevision == 0 ? history.Revision + 1 : create.StartRevision,
+            };
+            stream.Watchers.Add(watcher);
+            await stream.SendAsync(new WatchResponse(ResponseOf(watcher.Id)) { Created = true });
+            if (watcher.Next < history.Model.CompactRevision)
+            {
+                await CancelAsync(stream, watcher, compacted: history.Model.CompactRevision);
+                return;
+            }
 
-        var parts = events.Select(change => ResponseOf([change])).ToList();
-        foreach (var part in parts)
-        {
-            part.Header.ClusterId = FirstSplit + (ulong)_split.Count;
-            part.Fragment = part != parts[^1];
+            await MaybeRepeatAsync(stream, watcher);
         }
-
-        _split.Add(parts.Sum(static part => part.CalculateSize()));
-        foreach (var part in parts)
+        else if (stream.Watchers.Find(watcher => watcher.Id == request.CancelRequest?.WatchId) is { } canceled)
         {
-            await responses.WriteAsync(part, context.CancellationToken);
-            await trouble.InjectAsync(context, isWatch: true);
+            await CancelAsync(stream, canceled);
         }
     }
 
-    private WatchResponse ResponseOf(IEnumerable<Event> events) =>
-        new() { Header = HeaderOf(history.Revision), Events = { events } };
+    private async Task AdvanceAsync(Stream stream, Watcher watcher)
+    {
+        var last = Math.Min(history.Revision, watcher.Next + below("revisions", 3));
+        await trouble.InjectAsync(stream.Context, isWatch: true);
+        if (history.Read(watcher.Request, watcher.Next, last).ToList() is { Count: > 0 } events)
+        {
+            await SendAsync(stream, watcher, events);
+        }
 
-    private static ResponseHeader HeaderOf(long revision) => new() { Revision = revision };
+        watcher.Next = last + 1;
+        await trouble.InjectAsync(stream.Context, isWatch: true);
+        var reason = trouble.Cancels();
+        await (reason is null ? MaybeRepeatAsync(stream, watcher) : CancelAsync(stream, watcher, reason));
+    }
+
+    /// <summary>
+    /// Resends events that the client already has or never wanted: their revisions were sent before, or are below the
+    /// start revision.
+    /// </summary>
+    private async Task MaybeRepeatAsync(Stream stream, Watcher watcher)
+    {
+        if (watcher.Request.StartRevision is 0 or > 2 && trouble.Repeats())
+        {
+            await stream.SendAsync(new WatchResponse { Header = new() { Revision = 1 }, WatchId = watcher.Id });
+            watcher.Next = Math.Max(1, watcher.Next - 1 - below("again", 3));
+        }
+    }
+
+    private Task CancelAsync(Stream stream, Watcher watcher, string reason = "", long compacted = 0)
+    {
+        stream.Watchers.Remove(watcher);
+        return stream.SendAsync(new WatchResponse(ResponseOf(watcher.Id))
+        {
+            Canceled = true,
+            CancelReason = reason,
+            CompactRevision = compacted,
+        });
+    }
+
+    private async Task SendAsync(Stream stream, Watcher watcher, List<Event> events)
+    {
+        if (!watcher.Request.Fragment || events.Count < 2 || below("fragments", 2) == 0)
+        {
+            await stream.SendAsync(ResponseOf(watcher.Id, events));
+            return;
+        }
+
+        MaxSplitBytes = Math.Max(MaxSplitBytes, LargestRevisionOf(events));
+        var parts = events.Chunk(1 + below("fragment events", events.Count - 1))
+            .Select(part => ResponseOf(watcher.Id, part)).ToList();
+        foreach (var part in parts)
+        {
+            part.Header.MemberId = Split;
+            part.Fragment = part != parts[^1];
+            await stream.SendAsync(part);
+            await trouble.InjectAsync(stream.Context, isWatch: true);
+        }
+    }
+
+    private WatchResponse ResponseOf(long watchId, params IEnumerable<Event> events) =>
+        new() { Header = new ResponseHeader { Revision = history.Revision }, WatchId = watchId, Events = { events } };
+
+    private sealed record Watcher(long Id, WatchCreateRequest Request)
+    {
+        /// <summary>The first revision that was not sent.</summary>
+        public long Next { get; set; }
+    }
+
+    private sealed record Stream(IServerStreamWriter<WatchResponse> Responses, ServerCallContext Context)
+    {
+        public List<Watcher> Watchers { get; } = [];
+
+        public long NextId { get; set; }
+
+        public Task SendAsync(WatchResponse response) => Responses.WriteAsync(response, Context.CancellationToken);
+    }
 }

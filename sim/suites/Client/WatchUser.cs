@@ -45,7 +45,7 @@ internal sealed class WatchUser(
             CursorName = "user",
         };
         MayRead = options.SnapshotFirst || options.FromLastRevision || options.Resync;
-        var cursor = new CursorCheck(request, fail);
+        var cursor = new CursorCheck(request, servers.History.Model, fail);
         try
         {
             do
@@ -177,9 +177,9 @@ internal sealed class WatchUser(
 
     private void Take(Api.WatchResponse response, CursorCheck cursor)
     {
-        if (response.Fragment || servers.Watches.BytesOf(response) > maxSplitBytes)
+        if (response.Fragment || FakeWatches.SplitBytesOf(response) > maxSplitBytes)
         {
-            fail($"a watch whose fragments are limited to a total of {maxSplitBytes} bytes got {response.ToText()}");
+            fail($"a watch whose fragmented revisions are limited to {maxSplitBytes} bytes got {response.ToText()}");
         }
 
         if (_checker is { IsFirstReadOwed: false } && response.Events is [var first, ..])

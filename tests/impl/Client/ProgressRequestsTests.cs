@@ -1,34 +1,28 @@
+using Vigil.Api;
 using Vigil.Client;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Client;
 
-/// <summary>A progress request is repeated on a new stream until it has its own response.</summary>
+/// <summary>A progress request is repeated on a new stream until a response has reached its revision.</summary>
 public sealed class ProgressRequestsTests
 {
     [Theory]
-    [InlineData(0, true)]
-    [InlineData(1, true)]
-    [InlineData(2, false)]
-    public async Task Two_requests_are_repeated_as_one_unless_both_were_answered(int responses, bool isRepeated)
+    [InlineData(2, 0)]
+    [InlineData(3, 1)]
+    [InlineData(7, 2)]
+    public void A_response_answers_only_the_requests_whose_revision_it_has_reached(long revision, int answered)
     {
         var requests = new ProgressRequests();
-        var repeated = new List<long>();
-        requests.SetTarget(static _ => Task.CompletedTask);
-        await requests.RequestAsync(minRevision: 3);
-        await requests.RequestAsync(minRevision: 7);
-        for (var count = 0; count < responses; count++)
-        {
-            requests.OnResponse(isProgress: true);
-        }
+        ProgressRequest[] all = [new(), new(), new()];
+        Array.ForEach(all, requests.Add);
+        all[0].Bound(3);
+        all[1].Bound(7);
 
-        requests.SetTarget(minRevision =>
-        {
-            repeated.Add(minRevision);
-            return Task.CompletedTask;
-        });
-        await requests.RepeatAsync();
+        Assert.Equal(answered, requests.Answer(new WatchResponse { Header = new() { Revision = revision } }));
 
-        Assert.Equal(isRepeated ? [7] : [], repeated);
+        var repeated = new List<ProgressRequest>();
+        requests.SetTarget(repeated.Add);
+        Assert.Equal(all[answered..], repeated);
     }
 }

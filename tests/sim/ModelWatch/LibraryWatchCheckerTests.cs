@@ -72,17 +72,6 @@ public sealed class LibraryWatchCheckerTests : SampleStore
     }
 
     [Fact]
-    public void A_shared_watch_may_get_older_progress_but_must_get_some()
-    {
-        var watch = Watch(FromNow with { NoPut = true });
-        Store.Apply(Put("d", "4"));
-        watch.RequestProgress(acceptsOlder: true);
-        Violates(ProgressNotified, "never got its progress", () => watch.Idle(mayReconnect: true));
-        watch.Check(new Progress(5));
-        watch.Idle(mayReconnect: true);
-    }
-
-    [Fact]
     public void A_watch_that_starts_now_misses_no_later_write()
     {
         var watch = Watch(FromNow);

@@ -43,7 +43,7 @@ internal sealed class PacedInvoker(CallInvoker server, Pacing pacing) : CallInvo
         pacing.StreamBegins(method.Name, options.CancellationToken);
         var call = server.AsyncDuplexStreamingCall(method, host, options);
         return new AsyncDuplexStreamingCall<TRequest, TResponse>(
-            call.RequestStream,
+            new CountedRequests<TRequest>(call.RequestStream, pacing),
             call.ResponseStream,
             call.ResponseHeadersAsync,
             call.GetStatus,
@@ -53,5 +53,24 @@ internal sealed class PacedInvoker(CallInvoker server, Pacing pacing) : CallInvo
                 pacing.StreamEnds();
                 call.Dispose();
             });
+    }
+
+    private sealed class CountedRequests<T>(IClientStreamWriter<T> requests, Pacing pacing) : IClientStreamWriter<T>
+    {
+        public WriteOptions? WriteOptions
+        {
+            get => requests.WriteOptions;
+            set => requests.WriteOptions = value;
+        }
+
+        public Task CompleteAsync() => requests.CompleteAsync();
+
+        public Task WriteAsync(T message) => WriteAsync(message, CancellationToken.None);
+
+        public Task WriteAsync(T message, CancellationToken cancellationToken)
+        {
+            pacing.WatchesOpened += message is Api.WatchRequest { CreateRequest: not null } ? 1 : 0;
+            return requests.WriteAsync(message, cancellationToken);
+        }
     }
 }

@@ -30,8 +30,8 @@ internal sealed class Pacing(SimProcess client, VigilClientOptions options, int 
     /// <summary>The number of lease renewal streams.</summary>
     public int RenewalStreams => _renewals.Count;
 
-    /// <summary>The number of watch streams opened.</summary>
-    public int WatchesOpened { get; private set; }
+    /// <summary>The number of watches that were requested from servers.</summary>
+    public int WatchesOpened { get; set; }
 
     /// <summary>The number of transactions whose last permitted attempt has failed.</summary>
     public int ExhaustedTransactions { get; private set; }
@@ -41,7 +41,6 @@ internal sealed class Pacing(SimProcess client, VigilClientOptions options, int 
     /// <param name="ending">Canceled when the client ends the stream.</param>
     public void StreamBegins(string method, CancellationToken ending)
     {
-        WatchesOpened += method == "Watch" ? 1 : 0;
         if (method == "LeaseKeepAlive")
         {
             var place = _renewals.Count;

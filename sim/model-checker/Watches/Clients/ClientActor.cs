@@ -55,6 +55,9 @@ internal sealed class ClientActor : Actor<ClientAction, ClientOutput, ClientView
             RequestTimeout = Timeout.InfiniteTimeSpan,
             MergeWatches = scope.MergeWatches,
             SharedEventsMax = 1,
+
+            // The periodic check of a stream would keep the system from coming to rest.
+            WatchCheckInterval = Timeout.InfiniteTimeSpan,
         };
         var endpoints = Array.ConvertAll(scope.Endpoints, _calls.ConnectTo);
         _client = new VigilClient(endpoints, options, _clock, TimelessClock.NoJitter, _context);
@@ -131,8 +134,6 @@ internal sealed class ClientActor : Actor<ClientAction, ClientOutput, ClientView
             Resync = _scope.Resync,
             CursorStore = _cursors,
             CursorName = $"{index}",
-
-            // The periodic check of the member would keep the system from coming to rest.
             RequireLeader = false,
         };
         var cancellation = _scope.Cancellations > 0 ? new CancellationTokenSource() : null;
