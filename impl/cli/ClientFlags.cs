@@ -162,6 +162,9 @@ internal sealed class ClientFlags
         var options = new VigilClientOptions
         {
             RequestTimeout = timeout ?? CommandTimeout(parsed),
+
+            // A person with a wrong endpoint shouldn't wait for the timeout.
+            AttemptsMax = 5,
             User = who.User,
             Password = who.Password,
         };

@@ -10,6 +10,9 @@ namespace Vigil.Client;
 /// </summary>
 internal sealed class CallHeaders(VigilClientOptions options, TimeProvider time)
 {
+    /// <summary>The most tokens with which one call is tried. A server that rejects them all has a fault.</summary>
+    public const int MaxLogins = 5;
+
     /// <summary>Guards <see cref="_login"/>.</summary>
     private readonly object _gate = new();
 

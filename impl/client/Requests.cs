@@ -1,5 +1,3 @@
-using System.Net.Sockets;
-using System.Runtime.ExceptionServices;
 using Grpc.Core;
 using Vigil.Seams;
 
@@ -40,12 +38,15 @@ internal sealed class Requests(
     /// <param name="request">Must be idempotent.</param>
     /// <param name="send">Starts one attempt.</param>
     /// <param name="cancellationToken">Cancels the call; a write may still be applied.</param>
+    /// <param name="repeatsAfter">Selects the rejections after which it is sent again too; null for none.</param>
     public async Task<TResponse> RepeatAsync<TRequest, TResponse>(
         TRequest request,
         Func<Endpoint, TRequest, CallOptions, AsyncUnaryCall<TResponse>> send,
-        CancellationToken cancellationToken)
+        CancellationToken cancellationToken,
+        Func<RpcException, bool>? repeatsAfter = null)
     {
         await FollowWatchesAsync(request, retriesForever: true, cancellationToken);
+        var mayTakeEffect = false;
         for (var attempt = 1; ; attempt++)
         {
             var endpoint = endpoints.Take();
@@ -60,11 +61,17 @@ internal sealed class Requests(
                 // The next attempt logs in again.
             }
             catch (Exception e) when (
-                Refusals.IsTransient(e, endpoints.Count) || Refusals.IsOverload(e)
-                || either.IsCancellationRequested)
+                Refusals.IsTransient(e, endpoints.Count) || Refusals.IsOverload(e) || either.IsCancellationRequested
+                || (e is RpcException rejection && repeatsAfter?.Invoke(rejection) == true))
             {
                 ThrowIfCanceled(e, cancellationToken);
                 endpoints.Leave(endpoint);
+                mayTakeEffect |= !Refusals.HadNoEffect(e);
+            }
+            catch (RpcException e)
+            {
+                mayTakeEffect |= HasUnknownOutcome(e);
+                FailedCalls.Throw(e, [endpoint], mayTakeEffect && request is not Api.RangeRequest);
             }
 
             if (PauseAfter(attempt) is { } failures)
@@ -97,19 +104,23 @@ internal sealed class Requests(
         Func<Endpoint, TRequest, CallOptions, AsyncUnaryCall<TResponse>> send,
         CancellationToken cancellationToken)
     {
+        var begin = time.GetTimestamp();
         using var timeout = LongTimers.CancelAfter(options.RequestTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         await FollowWatchesAsync(request, retriesForever: false, cancellationToken);
-        for (var attempt = 1; ; attempt++)
+        Endpoint[] tried = [];
+        for (var (attempt, logins) = (1, 1); ; attempt++)
         {
             var endpoint = endpoints.Take();
             try
             {
                 return await SendOnceAsync(endpoint, request, send, either.Token);
             }
-            catch (RpcException e) when (headers.HasExpired(e) && attempt < Math.Max(2, options.AttemptsMax))
+            catch (RpcException e) when (
+                headers.HasExpired(e) && attempt < Math.Max(2, options.AttemptsMax) && logins < CallHeaders.MaxLogins)
             {
                 // The server has done nothing, so even a client without retries logs in again.
+                logins++;
                 continue;
             }
             catch (Exception e) when (Refusals.IsTransient(e, endpoints.Count) || either.IsCancellationRequested)
@@ -117,36 +128,29 @@ internal sealed class Requests(
                 ThrowIfCanceled(e, cancellationToken);
 
                 endpoints.Leave(endpoint);
+                tried = [.. tried.Union([endpoint])];
+                var mayTakeEffect = !isRead && !Refusals.HadNoEffect(e);
                 if (either.IsCancellationRequested)
                 {
-                    throw TimedOut(e);
+                    FailedCalls.Throw(TimedOut(e), tried, mayTakeEffect);
                 }
 
-                var failure = Refusals.ToCallerException(e);
-                if (attempt >= options.AttemptsMax || !CanRetry(isRead, failure))
+                if (mayTakeEffect || backoff.IsLastAttempt(attempt, begin))
                 {
-                    ExceptionDispatchInfo.Throw(failure);
+                    FailedCalls.Throw(e, tried, mayTakeEffect);
                 }
             }
+            catch (RpcException e)
+            {
+                FailedCalls.Throw(e, [endpoint], mayTakeEffect: !isRead && HasUnknownOutcome(e));
+            }
 
-            await PauseAsync(attempt, either.Token, cancellationToken);
+            await PauseAsync(attempt, tried, either.Token, cancellationToken);
         }
     }
 
-    private bool CanRetry(bool isRead, RpcException failure) =>
-        isRead || WasNeverSent(failure.Status) || Refusals.IsFromLearner(failure);
-
-    /// <summary>
-    /// Whether there was no connection to send the request on, so that certainly no server applied it.
-    /// </summary>
-    private static bool WasNeverSent(Status status) => status.DebugException
-        is SocketException
-        or HttpRequestException
-        {
-            HttpRequestError: HttpRequestError.ConnectionError
-                or HttpRequestError.NameResolutionError
-                or HttpRequestError.SecureConnectionError,
-        };
+    private static bool HasUnknownOutcome(RpcException rejection) =>
+        rejection.StatusCode == StatusCode.Unknown && !Refusals.HadNoEffect(rejection);
 
     /// <summary>
     /// The number of times that every endpoint has failed, if this attempt completes a round; otherwise null: no
@@ -154,7 +158,8 @@ internal sealed class Requests(
     /// </summary>
     private int? PauseAfter(int attempt) => attempt % endpoints.Count != 0 ? null : attempt / endpoints.Count;
 
-    private async Task PauseAsync(int attempt, CancellationToken either, CancellationToken cancellationToken)
+    private async Task PauseAsync(
+        int attempt, Endpoint[] tried, CancellationToken either, CancellationToken cancellationToken)
     {
         if (PauseAfter(attempt) is not { } failures)
         {
@@ -163,12 +168,12 @@ internal sealed class Requests(
 
         try
         {
-            await backoff.WaitAsync(failures, either);
+            await backoff.WaitWithinTimeoutAsync(failures, either);
         }
         catch (OperationCanceledException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            throw TimedOut();
+            FailedCalls.Throw(TimedOut(), tried, mayTakeEffect: false);
         }
     }
 

@@ -1,3 +1,4 @@
+using Grpc.Core;
 using Vigil.Api;
 
 namespace Vigil.Client;
@@ -17,8 +18,12 @@ internal sealed class RetryForever(Requests requests)
             request, static (endpoint, range, options) => endpoint.Kv.RangeAsync(range, options), cancellationToken);
 
     public Task<TxnResponse> TxnAsync(TxnRequest request, CancellationToken cancellationToken) =>
-        requests.RepeatAsync(
-            request, static (endpoint, txn, options) => endpoint.Kv.TxnAsync(txn, options), cancellationToken);
+        requests.RepeatTxnAsync(request, repeatsAfter: null, cancellationToken);
+
+    /// <summary>Also retries after the rejections that <paramref name="repeatsAfter"/> selects.</summary>
+    public Task<TxnResponse> InsistAsync(
+        TxnRequest request, Func<RpcException, bool> repeatsAfter, CancellationToken cancellationToken) =>
+        requests.RepeatTxnAsync(request, repeatsAfter, cancellationToken);
 
     public Task<LeaseRevokeResponse> RevokeLeaseAsync(long leaseId, CancellationToken cancellationToken) =>
         requests.RepeatAsync(

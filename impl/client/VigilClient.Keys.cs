@@ -137,12 +137,12 @@ public sealed partial class VigilClient
     /// Runs a transaction, which atomically evaluates its comparisons and then runs either its success operations or
     /// its failure operations.
     /// </summary>
+    /// <remarks>
+    /// A transaction without operations is linearizable, also on etcd. A transaction without writes is retried like a
+    /// read.
+    /// </remarks>
     public Task<TxnResponse> TxnAsync(TxnRequest request, CancellationToken cancellationToken = default) =>
-        _requests.SendAsync(
-            request,
-            isRead: false,
-            static (endpoint, txn, options) => endpoint.Kv.TxnAsync(txn, options),
-            cancellationToken);
+        _requests.TxnAsync(request, cancellationToken);
 
     /// <summary>
     /// Discards the history before <paramref name="revision"/>. Earlier revisions can't be read or watched afterward.

@@ -146,7 +146,8 @@ public sealed partial class VigilClient : IAsyncDisposable, IDisposable
         _snapshots = CreatePages(watchStarts: null);
         Pages = CreatePages(WatchStarts);
         _requests = new Requests(_endpoints, options, _headers, time, _backoff, WatchStarts);
-        _streams = new ServerStreams(_endpoints, _headers, options.AttemptsMax, WatchStarts);
+        _streams = new ServerStreams(
+            _endpoints, _headers, Math.Min(options.AttemptsMax, CallHeaders.MaxLogins), WatchStarts);
         _leases = new LeaseKeeper(_endpoints, options, _headers, time, _backoff);
         RetryForever = new RetryForever(_requests);
         if (options.MergeWatches)

@@ -25,10 +25,14 @@ public sealed record VigilClientOptions
     public bool RoundRobin { get; init; }
 
     /// <summary>
-    /// Gets the maximum number of attempts for a request that is safe to retry. The default is 5, and the minimum is 1.
+    /// Gets the maximum number of attempts for a request that is safe to retry. The minimum is 1. The default is
+    /// <see cref="int.MaxValue"/>, so that only <see cref="RequestTimeout"/> limits the attempts.
     /// </summary>
-    /// <remarks>If the token has expired, the client logs in again and repeats the request at least once.</remarks>
-    public int AttemptsMax { get; init; } = 5;
+    /// <remarks>
+    /// With the default, a retry delay is at most a twentieth of the timeout, so a request outlasts the restart of a
+    /// server. If the token has expired, the client logs in again and repeats the request at least once.
+    /// </remarks>
+    public int AttemptsMax { get; init; } = int.MaxValue;
 
     /// <summary>Gets the maximum retry delay after the first failure. The default is 50 milliseconds.</summary>
     /// <remarks>

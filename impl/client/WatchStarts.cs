@@ -78,27 +78,19 @@ internal sealed class WatchStarts(Requests requests, TimeProvider time, TimeSpan
     {
         // An empty transaction needs no permission and has no namespace, so one request serves all watches.
         var read = retriesForever
-            ? requests.RepeatAsync(new TxnRequest(), Send, cancellationToken)
-            : requests.SendAsync(new TxnRequest(), isRead: true, Send, cancellationToken);
+            ? requests.RepeatTxnAsync(new TxnRequest(), repeatsAfter: null, cancellationToken)
+            : requests.TxnAsync(new TxnRequest(), cancellationToken);
         try
         {
             var response = await read;
             Array.ForEach(starts, start => start.Resolve(response.Header, rejection: null));
         }
-        catch (RpcException e) when (!IsTemporary(e))
+        catch (RpcException e) when (!Refusals.IsTransient(e, servers: 1) && !Refusals.IsOverload(e))
         {
             // The watches fail, because they would otherwise block all calls.
             Array.ForEach(starts, start => start.Resolve(header: null, e));
         }
-
-        static AsyncUnaryCall<TxnResponse> Send(Endpoint endpoint, TxnRequest request, CallOptions options) =>
-            endpoint.Kv.TxnAsync(request, options);
     }
-
-    private static bool IsTemporary(RpcException failure) =>
-        Refusals.IsOverload(failure)
-        || failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded or StatusCode.Cancelled
-            or StatusCode.Internal or StatusCode.Aborted;
 
     /// <summary>The start of one watch. After disposal, the watch is not pending.</summary>
     internal sealed class Start : IDisposable

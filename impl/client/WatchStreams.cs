@@ -121,12 +121,7 @@ internal sealed class WatchStreams(
     /// rejected would be rejected by the next one too.
     /// </summary>
     public bool IsInterruption(Exception failure) =>
-        Refusals.IsTransient(failure, endpoints.Count)
-        || failure is OperationCanceledException or RpcException
-        {
-            StatusCode: StatusCode.Cancelled or StatusCode.Internal or StatusCode.Aborted
-                or StatusCode.DeadlineExceeded,
-        };
+        Refusals.IsTransient(failure, endpoints.Count) || failure is OperationCanceledException;
 
     /// <inheritdoc cref="CallHeaders.HasExpired(string)"/>
     public bool HasExpired(string reason) => headers.HasExpired(reason);

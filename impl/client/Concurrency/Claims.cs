@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Grpc.Core;
 using Vigil.Api;
 
 namespace Vigil.Client.Concurrency;
@@ -36,12 +37,20 @@ internal sealed class Claims(Session session, ByteString prefix, Rivals rivals, 
         session.WhileOpenAsync(token => ClaimAsync(ByteString.Empty, ToHandle, waits: false, token), cancellationToken);
 
     /// <summary>Withdraws a claim; completes once it is certainly gone.</summary>
+    /// <remarks>The session would keep a forgotten claim alive, so no error ends the attempts.</remarks>
+    /// <exception cref="RpcException">The user may not delete the key. Attempts continue in the background.</exception>
     public static async Task ReleaseAsync(Session session, ByteString key, long fence)
     {
         var txn = new TxnRequest { Compare = { Keys.IsAsMade(key, fence) }, Success = { Keys.Delete(key) } };
+        var client = session.Client.RetryForever;
         try
         {
-            await session.Client.RetryForever.TxnAsync(txn, session.Lost);
+            await client.InsistAsync(txn, static rejection => !Refusals.IsDenial(rejection), session.Lost);
+        }
+        catch (RpcException)
+        {
+            Abandonable.Leave(client.InsistAsync(txn.Clone(), static _ => true, session.Lost));
+            throw;
         }
         catch (OperationCanceledException)
         {

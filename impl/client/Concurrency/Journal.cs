@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Grpc.Core;
 using Vigil.Api;
 
 namespace Vigil.Client.Concurrency;
@@ -21,6 +22,7 @@ internal sealed class Journal(Session session, string prefix)
 {
     private static readonly ByteString Yes = ByteString.CopyFromUtf8("1");
     private static readonly ByteString No = ByteString.CopyFromUtf8("0");
+    private static readonly ByteString Withdrawn = ByteString.CopyFromUtf8("-");
 
     /// <summary>Guards <see cref="_free"/>.</summary>
     private readonly object _gate = new();
@@ -35,9 +37,9 @@ internal sealed class Journal(Session session, string prefix)
             _free.TryPop(out page);
         }
 
-        // The page of a rejected commit is not reused: an earlier attempt may still be in flight.
+        // The page of a rejected commit is not reused, because its version is unknown.
         page ??= new Page(StrictUtf8.Encode(prefix + session.NewName()));
-        var answer = await session.Client.RetryForever.TxnAsync(Bind(request, page), session.Closed);
+        var answer = await SendAsync(request, page);
         session.Committed(answer.Header.Revision);
 
         // An earlier attempt leaves the next version. A lower one is the record of an older commit, from a backup.
@@ -53,6 +55,32 @@ internal sealed class Journal(Session session, string prefix)
         }
 
         return result;
+    }
+
+    /// <summary>Sends a commit, and reports a rejection only if no attempt can take effect.</summary>
+    private async Task<TxnResponse> SendAsync(TxnRequest request, Page page)
+    {
+        var client = session.Client.RetryForever;
+        try
+        {
+            return await client.TxnAsync(Bind(request, page), session.Closed);
+        }
+        catch (RpcException e) when (FailedCalls.MayTakeEffect(e))
+        {
+            // An earlier attempt may hold a lock that nobody would release. Whichever writes the page first decides.
+            var withdrawal = Bind(new TxnRequest(), page);
+            withdrawal.Success[0] = Note(page, Withdrawn);
+            var answer = await client.InsistAsync(
+                withdrawal,
+                static rejection => !Refusals.IsDenial(rejection) && !EtcdErrors.LeaseNotFound.Is(rejection),
+                session.Closed);
+            if (answer.Succeeded || answer.Responses[0].ResponseRange.Kvs.Any(static note => note.Value == Withdrawn))
+            {
+                throw;
+            }
+
+            return answer;
+        }
     }
 
     private TxnRequest Bind(TxnRequest request, Page page)

@@ -61,6 +61,9 @@ public class LockHandle : IAsyncDisposable
     /// <remarks>
     /// The operation completes when a server has confirmed the release, or when the session has ended.
     /// </remarks>
+    /// <exception cref="RpcException">
+    /// The user may no longer delete the key. The client keeps trying for as long as the session lasts.
+    /// </exception>
     public ValueTask DisposeAsync()
     {
         GC.SuppressFinalize(this);

@@ -27,6 +27,7 @@ internal sealed class LeaseKeeper(
     /// <summary>Renews a lease once; if the stream breaks, on another one.</summary>
     public async Task<LeaseKeepAliveResponse> RenewAsync(long leaseId, CancellationToken cancellationToken)
     {
+        var (begin, logins) = (time.GetTimestamp(), 1);
         using var timeout = LongTimers.CancelAfter(options.RequestTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         Enter();
@@ -40,7 +41,8 @@ internal sealed class LeaseKeeper(
                 {
                     return await stream.RenewAsync(leaseId, either.Token);
                 }
-                catch (RpcException e) when (headers.HasExpired(e) && attempt < options.AttemptsMax)
+                catch (RpcException e) when (
+                    headers.HasExpired(e) && attempt < options.AttemptsMax && logins++ < CallHeaders.MaxLogins)
                 {
                     continue;
                 }
@@ -55,7 +57,7 @@ internal sealed class LeaseKeeper(
 
                     // Renewals are idempotent, so it is safe to try the next server.
                     endpoints.Leave(stream.Endpoint);
-                    if (attempt >= options.AttemptsMax)
+                    if (backoff.IsLastAttempt(attempt, begin))
                     {
                         throw Refusals.ToCallerException(e);
                     }
@@ -202,7 +204,7 @@ internal sealed class LeaseKeeper(
     {
         try
         {
-            await backoff.WaitAsync(attempt, either);
+            await backoff.WaitWithinTimeoutAsync(attempt, either);
         }
         catch (OperationCanceledException)
         {

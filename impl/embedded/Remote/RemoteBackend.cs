@@ -10,6 +10,8 @@ namespace Vigil.Embedded.Remote;
 /// <summary>Sends the requests of a <see cref="VigilStore"/> to a Vigil or etcd server.</summary>
 internal sealed class RemoteBackend(RemoteConnection connection) : IStoreBackend
 {
+    private readonly KeysOnlyReads _keysOnly = new(connection.Client);
+
     public long CurrentRevision => Revisions.Latest.Current;
 
     public long CompactRevision => Revisions.Latest.Compacted;
@@ -33,14 +35,14 @@ internal sealed class RemoteBackend(RemoteConnection connection) : IStoreBackend
             async token =>
             {
                 ThrowIfAny(TxnCheck.Range(request));
-                var response = await Client.GetAsync(request.ToRequest(), token);
+                var response = await _keysOnly.GetAsync(request.ToRequest(), token);
                 Revisions.Observe(response.Header);
                 return response.ToResult();
             },
             cancellationToken);
 
     public IAsyncEnumerable<RangeResult> ReadPagesAsync(RangeOp request, CancellationToken cancellationToken) =>
-        RemoteScan.ReadPagesAsync(connection, request, cancellationToken);
+        RemoteScan.ReadPagesAsync(connection, _keysOnly, request, cancellationToken);
 
     public Task<PutResult> PutAsync(PutOp request, CancellationToken cancellationToken) =>
         connection.CallAsync(
@@ -67,7 +69,7 @@ internal sealed class RemoteBackend(RemoteConnection connection) : IStoreBackend
             async token =>
             {
                 ThrowIfAny(TxnCheck.Shape(request, maxOps: int.MaxValue));
-                var response = await Client.TxnAsync(request.ToRequest(), token);
+                var response = await _keysOnly.TxnAsync(request.ToRequest(), token);
                 Revisions.Observe(response.Header);
                 return response.ToResult();
             },

@@ -56,8 +56,9 @@ internal static class RemoteErrors
         return reason == EtcdErrors.RequestTooLarge.Message || IsTooLargeForGrpc(reason)
             ? new ArgumentException($"A message is too large: {reason.TrimEnd('.')}. Split the data.", failure)
             : new IOException(
-                $"The request to the server failed: {reason.TrimEnd('.')}. Check the server and its address. A write"
-                + " may still take effect.",
+                $"The request to {FailedCalls.AddressesOf(failure) ?? "the server"} failed: {reason.TrimEnd('.')}."
+                + " Check the server and its address."
+                + (FailedCalls.MayTakeEffect(failure) ? " The write may still take effect." : ""),
                 failure);
     }
 

@@ -23,7 +23,9 @@ internal static class RemoteRequests
     {
         Key = op.Range.Key.ToWire(),
         RangeEnd = op.Range.End.ToWire(),
-        Revision = op.Revision,
+
+        // In a transaction, etcd takes a negative revision for a compacted one.
+        Revision = Math.Max(0, op.Revision),
         Limit = op.Limit,
         KeysOnly = op.KeysOnly,
         CountOnly = op.CountOnly,

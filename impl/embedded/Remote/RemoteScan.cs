@@ -8,10 +8,13 @@ internal static class RemoteScan
 {
     /// <inheritdoc cref="IStoreBackend.ReadPagesAsync"/>
     public static async IAsyncEnumerable<RangeResult> ReadPagesAsync(
-        RemoteConnection connection, RangeOp request, [EnumeratorCancellation] CancellationToken cancellationToken)
+        RemoteConnection connection,
+        KeysOnlyReads reads,
+        RangeOp request,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var pages = connection.StreamAsync(
-            token => connection.Client.Pages.ReadAsync(request.ToRequest(), token), cancellationToken);
+            token => reads.ReadPagesAsync(request.ToRequest(), token), cancellationToken);
         await foreach (var page in pages)
         {
             connection.Revisions.Observe(page.Header);

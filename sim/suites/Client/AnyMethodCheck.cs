@@ -20,7 +20,7 @@ internal sealed class AnyMethodCheck(SimProcess process, VigilClientOptions opti
     /// <summary>The calls whose empty request may be repeated. Source: etcd <c>client/v3/retry.go</c>.</summary>
     private static readonly string[] Repeatable =
     [
-        "Range", "LeaseTimeToLive", "LeaseLeases", "MemberList", "Status", "Defragment", "HashKV", "Alarm",
+        "Range", "Txn", "LeaseTimeToLive", "LeaseLeases", "MemberList", "Status", "Defragment", "HashKV", "Alarm",
         "Downgrade", "AuthStatus", "UserGet", "UserList", "RoleGet", "RoleList",
     ];
 

@@ -36,7 +36,7 @@ internal sealed class RecipeWorker
         _cluster = cluster;
         _process = process;
         Number = number;
-        var options = new VigilClientOptions { RoundRobin = world.Choose("round robin", 2) == 1 };
+        var options = new VigilClientOptions { RoundRobin = world.Choose("round robin", 2) == 1, AttemptsMax = 5 };
         var pacing = new Pacing(process.Process, options, cluster.Names.Count, (law, why) => world.Fail(law.Name, why))
         {
             AllRetriesUnlimited = true,

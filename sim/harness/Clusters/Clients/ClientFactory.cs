@@ -66,6 +66,7 @@ internal sealed class ClientFactory(
     {
         var options = new VigilClientOptions
         {
+            AttemptsMax = 5,
             MergeWatches = world.Merges,
             SharedEventsMax = world.BufferEventsMax,
 
