@@ -1,3 +1,5 @@
+using Vigil.Sim.Harness;
+
 namespace Vigil.Sim.Etcd;
 
 /// <summary>Represents the configuration of a <see cref="SimEtcd"/>.</summary>
@@ -15,6 +17,12 @@ public sealed class EtcdOptions
     /// <summary>Gets the faults to inject. The default is <see cref="EtcdFaults.All"/>.</summary>
     public EtcdFaults Faults { get; init; } = EtcdFaults.All;
 
+    /// <summary>
+    /// Gets a value indicating whether the members also behave as etcd does where it is weaker than Vigil. The default
+    /// is <see langword="true"/>. Turn it off only for code that never runs against etcd.
+    /// </summary>
+    public bool WeakAsEtcd { get; init; } = true;
+
     /// <summary>Gets the virtual time that clients get to recover, up to an hour. The default is one minute.</summary>
     public TimeSpan SettleTime { get; init; } = TimeSpan.FromSeconds(DefaultSettleSeconds);
 
@@ -28,6 +36,11 @@ public sealed class EtcdOptions
             return Members == 1 ? enabled & ~ClusterFaults : enabled;
         }
     }
+
+    /// <summary>Gets the behaviors of etcd to simulate. Temporary errors need a fault that makes writes fail.</summary>
+    internal Weakness Weaknesses => !WeakAsEtcd ? Weakness.None
+        : (PossibleFaults & (EtcdFaults.LostResponse | EtcdFaults.LeaderChange)) != 0 ? Weakness.Newest
+        : Weakness.Newest & ~Weakness.Errors;
 
     /// <exception cref="ArgumentException">An option is invalid.</exception>
     internal void Validate()

@@ -25,6 +25,9 @@ internal sealed class EtcdServers(SimWorld world, SimCluster host, StoreHistory 
     /// <summary>Varies the store and the faults. Vigil's own suites vary their servers themselves.</summary>
     public Variation Variation { get; private init; } = new(world: null);
 
+    /// <summary>Whether the members send a backlog in batches of one or two revisions.</summary>
+    public bool HasSmallBatches { get; private init; }
+
     /// <summary>The names of the members.</summary>
     public IReadOnlyList<string> Names => host.Names;
 
@@ -72,7 +75,7 @@ internal sealed class EtcdServers(SimWorld world, SimCluster host, StoreHistory 
             OnStore = history.Observe,
             OnFailure = (task, exception) => world.Threw(StoreHistory.TraceName, task, exception),
         });
-        return new EtcdServers(world, cluster, history) { Variation = variation };
+        return new EtcdServers(world, cluster, history) { Variation = variation, HasSmallBatches = batch is not null };
 
         StoreOptions WithBatches(StoreOptions limits) =>
             batch is { } size ? limits with { BatchEventsMax = size, SyncRevisionsMax = size } : limits;

@@ -56,6 +56,9 @@ public sealed class SimEtcd
         var servers = EtcdServers.Start(world, options.Members, options.Faults);
         var etcd = new SimEtcd(world, servers, options);
         world.HasStableSites = true;
+        var weaknesses = servers.HasSmallBatches ? options.Weaknesses & ~Weakness.LargeBatches : options.Weaknesses;
+        WeakEtcd.Start(world, weaknesses).FailsCallsOf =
+            client => client != world.Test.Name && !etcd._run.IsCompleted;
         etcd._calls.Expectations.ExpectFaults(options.PossibleFaults);
         servers.Names.ToList().ForEach(member => world.Tally.Names.Add(member, 1));
         if (world.Trace is { } trace)

@@ -7,6 +7,7 @@ using Vigil.Sim.Testing;
 namespace Vigil.Sim.Suites;
 
 /// <summary>A <see cref="SimEtcd"/> whose members also have the settings, faults and invariants of a sweep.</summary>
+/// <remarks>In most executions, the members are as weak as etcd.</remarks>
 /// <param name="Etcd">Aims faults at the clients, and knows the expected contents.</param>
 /// <param name="Cluster">Injects the faults of members, disks and clocks.</param>
 internal sealed record ConsumerCluster(SimEtcd Etcd, VigilCluster Cluster)
@@ -19,6 +20,7 @@ internal sealed record ConsumerCluster(SimEtcd Etcd, VigilCluster Cluster)
     {
         var history = new StoreHistory(world) { IsTraced = false };
         var cluster = await VigilCluster.StartAsync(world, drifts, plan => plan with { OnStore = history.Observe });
+        WeakEtcd.Start(world).FailsCallsOf = client => !cluster.IsCalm && client != world.Test.Name;
         var options = new EtcdOptions { Faults = cluster.IsCalm ? EtcdFaults.None : ClientFaults };
         return new(new SimEtcd(world, new EtcdServers(world, cluster.Servers, history), options), cluster);
     }

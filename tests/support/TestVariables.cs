@@ -35,6 +35,12 @@ internal static class TestVariables
     /// <summary>The Chromium executable for the browser tests, if it isn't on the <c>PATH</c>.</summary>
     public const string Chromium = "VIGIL_CHROMIUM";
 
+    /// <summary>An etcd executable of version 3.5 or later, if the one on the <c>PATH</c> is older.</summary>
+    public const string NewerEtcd = "VIGIL_NEWER_ETCD";
+
+    /// <summary>The number of leader transfers under which locks are tested. The default is 10.</summary>
+    public const string Transfers = "VIGIL_TRANSFERS";
+
     /// <summary>If <c>1</c>, the tests overwrite the scenario transcripts and the command reference.</summary>
     public const string AcceptTranscripts = "VIGIL_ACCEPT_TRANSCRIPTS";
 

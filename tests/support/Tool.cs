@@ -32,6 +32,9 @@ internal sealed class Tool
     /// <summary>The original, whose answers Vigil should give.</summary>
     public const string Etcd = "etcd";
 
+    /// <summary>An etcd of version 3.5 or later.</summary>
+    public const string NewerEtcd = "newer-etcd";
+
     /// <summary>Restores snapshots for etcd, up to version 3.5.</summary>
     public const string Etcdctl = "etcdctl";
 
@@ -44,6 +47,11 @@ internal sealed class Tool
         [Bash] = new("bash", "bash"),
         [Cc] = new("C compiler", "cc"),
         [Etcd] = new("etcd", "etcd"),
+        [NewerEtcd] = new("etcd 3.5 or later", "etcd")
+        {
+            Variable = TestVariables.NewerEtcd,
+            Probe = ["--log-format", "json", "--version"],
+        },
         [Etcdctl] = new("etcdctl that restores snapshots", "etcdctl")
         {
             Probe = ["snapshot", "restore", "--data-dir", "none", "--help"],

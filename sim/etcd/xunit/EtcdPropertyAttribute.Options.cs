@@ -25,6 +25,12 @@ sealed partial class EtcdPropertyAttribute : IEtcdProperty
     public EtcdFaults Faults { get; set; } = EtcdFaults.All;
 
     /// <summary>
+    /// Gets or sets a value indicating whether the members also behave as etcd does where it is weaker than Vigil. The
+    /// default is <see langword="true"/>. Turn it off only for code that never runs against etcd.
+    /// </summary>
+    public bool WeakAsEtcd { get; set; } = true;
+
+    /// <summary>
     /// Gets or sets the virtual time that clients get to recover after the faults, in seconds, up to 3,600. The default
     /// is 60.
     /// </summary>

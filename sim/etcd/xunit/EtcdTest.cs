@@ -33,6 +33,7 @@ internal sealed class EtcdTest
         {
             Members = _attribute.Members,
             Faults = _attribute.Faults,
+            WeakAsEtcd = _attribute.WeakAsEtcd,
             SettleTime = TimeSpan.FromSeconds(_attribute.SettleSeconds),
         };
         _options.Validate();

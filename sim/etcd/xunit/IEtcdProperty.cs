@@ -16,6 +16,9 @@ public interface IEtcdProperty
     /// <summary>Gets the faults to inject.</summary>
     EtcdFaults Faults { get; }
 
+    /// <summary>Gets a value indicating whether the members are as weak as etcd.</summary>
+    bool WeakAsEtcd { get; }
+
     /// <summary>Gets the virtual time that clients get to recover, in seconds.</summary>
     int SettleSeconds { get; }
 

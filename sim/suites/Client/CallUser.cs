@@ -150,8 +150,9 @@ internal sealed class CallUser(
 
         // A call that overtakes a watch first reads the watch's start, and may spend its attempts on that transaction.
         var failedAtWatchStart = pacing.CountOf(request) == 0 && pacing.ExhaustedTransactions > _exhaustedBeforeCall;
-        if (isRead && !failedAtWatchStart && failure is { StatusCode: StatusCode.Unavailable }
-            && pacing.CountOf(request) < options.AttemptsMax)
+        var isPassing = failure is not null
+            && (failure.StatusCode == StatusCode.Unavailable || servers.ResponseFaults.IsPassing(failure.Status));
+        if (isRead && !failedAtWatchStart && isPassing && pacing.CountOf(request) < options.AttemptsMax)
         {
             fail($"a read was abandoned after {pacing.CountOf(request)} of {options.AttemptsMax} attempts");
         }
@@ -169,9 +170,9 @@ internal sealed class CallUser(
         }
 
         if (failure is not null and not { StatusCode: StatusCode.Unavailable or StatusCode.DeadlineExceeded }
-            && !servers.ResponseFaults.HasSaid(failure.Status))
+            && !servers.ResponseFaults.HasSaid(failure.Status) && !EtcdErrors.RequestTooManyRequests.Is(failure))
         {
-            fail($"a call ended with {failure.Status}, which no server sent");
+            fail($"a call ended with {failure.Status}, which its user can't interpret");
         }
     }
 

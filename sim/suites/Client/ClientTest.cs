@@ -57,6 +57,10 @@ internal sealed class ClientTest
         _process = world.Scheduler.NewProcess("client");
         _process.OnFailure = (name, failure) => world.Threw("client", name, failure);
         _servers = new FakeServers(count, world.Scheduler, _network, Below);
+
+        // The fake servers cut their own fragments, and keep account of them.
+        var weaknesses = Weakness.All & ~Weakness.LargeBatches;
+        WeakEtcd.Start(world, weaknesses, _network).FailsCallsOf = _ => _servers.ResponseFaults.Odds > 0;
         _silent = new SilentServer(_process, Fail);
     }
 
@@ -96,6 +100,7 @@ internal sealed class ClientTest
         await new NoServerCheck(client, options, pacing, _process, Fail).TryAsync();
         _servers.Heal();
         await left.CheckAsync();
+        await CheckRestartAsync(options);
         await CloseAsync(client);
         if (!connection.IsClosed)
         {
@@ -202,6 +207,25 @@ internal sealed class ClientTest
         if (client.Shared.Full > slow && options.SharedEventsMax > 1)
         {
             Fail("a shared watch dropped a fast reader as too slow");
+        }
+    }
+
+    /// <summary>Checks that the default retries outlast a restart that takes most of the timeout.</summary>
+    private async Task CheckRestartAsync(VigilClientOptions drawn)
+    {
+        var options = new VigilClientOptions { RequestTimeout = drawn.RequestTimeout };
+        options = options with { RequireLeader = drawn.RequireLeader };
+        var connections = Enumerable.Range(0, _servers.Count)
+            .Select(server => _network.Connect(_process, FakeServers.NameOf(server)));
+        await using var client = new VigilClient([.. connections], options, _process.Clock, _process);
+        var downtime = options.RequestTimeout / 10 * Below("downtime", 9);
+        _servers.KillAll();
+        var read = client.GetAsync("a", CancellationToken.None);
+        await Task.Delay(downtime, _world.Clock);
+        _servers.Heal();
+        if ((await Task.WhenAny(read)).Exception?.InnerException is { } failure)
+        {
+            Fail($"the servers were down for {downtime} of {options.RequestTimeout}, and a read got {failure.Message}");
         }
     }
 

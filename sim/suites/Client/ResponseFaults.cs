@@ -9,7 +9,7 @@ internal sealed class ResponseFaults(SimProcess process, Func<string, int, int> 
     /// <summary>Statuses after which another server may succeed, so that a watch resumes there.</summary>
     private static readonly StatusCode[] Passing =
     [
-        StatusCode.Unavailable, StatusCode.Internal, StatusCode.Aborted, StatusCode.Cancelled,
+        StatusCode.Unavailable, StatusCode.Internal, StatusCode.Aborted, StatusCode.Unknown, StatusCode.Cancelled,
         StatusCode.DeadlineExceeded,
     ];
 
@@ -17,12 +17,12 @@ internal sealed class ResponseFaults(SimProcess process, Func<string, int, int> 
     /// The number of those statuses that apply to calls. For a call the last two mean that its user or its deadline
     /// ended it.
     /// </summary>
-    private const int PassingOfCalls = 3;
+    private const int PassingOfCalls = 4;
 
     /// <summary>Statuses that every server would return, so that they are passed on to the user.</summary>
     private static readonly StatusCode[] Final =
     [
-        StatusCode.PermissionDenied, StatusCode.Unauthenticated, StatusCode.InvalidArgument, StatusCode.Unknown,
+        StatusCode.PermissionDenied, StatusCode.Unauthenticated, StatusCode.InvalidArgument,
         StatusCode.ResourceExhausted, StatusCode.OutOfRange, StatusCode.Unimplemented,
     ];
 
@@ -42,6 +42,9 @@ internal sealed class ResponseFaults(SimProcess process, Func<string, int, int> 
     /// <summary>Whether a server returned exactly this status and intended it for the user.</summary>
     public bool IsFinal(Status status) =>
         _said.TryGetValue(status.Detail, out var code) && code == status.StatusCode && Final.Contains(code);
+
+    /// <summary>Whether a server returned exactly this status, and another server may succeed.</summary>
+    public bool IsPassing(Status status) => HasSaid(status) && !IsFinal(status);
 
     /// <summary>Whether a watch was canceled for this reason.</summary>
     public bool HasCanceled(string reason) => _said.ContainsKey(reason);

@@ -30,6 +30,9 @@ internal sealed class RemoteStoreTest
     public static async Task RunAsync(SimWorld world)
     {
         var server = SimCluster.Start(world, new(), static plan => plan with { Store = new(), Limits = new() });
+
+        // The other errors would reach the program.
+        WeakEtcd.Start(world, Weakness.All & ~(Weakness.Overload | Weakness.UnknownOutcome)).FailsCallsOf = _ => true;
         var app = world.Test;
         var options = new VigilClientOptions
         {
@@ -222,8 +225,16 @@ internal sealed class RemoteStoreTest
     {
         var id = (await store.GrantLeaseAsync(TimeSpan.FromHours(1))).Id;
         await store.PutAsync(new PutOp("leased", "") { Lease = id });
+        var keys = new RangeOp("leased") { KeysOnly = true };
+        var nested = (await store.TxnAsync(new TxnOp([], [new TxnOp([], [keys], [])], []))).Responses[0] as TxnResult;
+        KeyValue?[] pairs =
+        [
+            (await store.GetAsync(keys)).Kvs[0], await store.ScanAsync(keys).FirstAsync(),
+            (nested?.Responses[0] as RangeResult)?.Kvs[0],
+        ];
         return new
         {
+            KeysOnly = pairs.Select(pair => new { pair?.Value, HasLease = pair?.Lease == id }).ToList(),
             IsListed = (await store.ListLeasesAsync()).Contains(id),
             (await store.GetLeaseAsync(id))?.Keys,
             Renewed = await store.KeepLeaseAliveAsync(id).FirstAsync(),

@@ -40,6 +40,9 @@ internal sealed class FreshnessTest
         _world = world;
         _random = new WorkloadRandom(world.Scheduler.Choices);
         _hasNamespace = _random.Chance("namespace", 50);
+
+        // The other errors would reach the writer, which doesn't retry.
+        WeakEtcd.Start(world, Weakness.All & ~(Weakness.Overload | Weakness.UnknownOutcome)).FailsCallsOf = _ => true;
     }
 
     /// <summary>Runs one execution with any of the faults.</summary>

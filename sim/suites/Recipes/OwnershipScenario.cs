@@ -118,7 +118,7 @@ internal sealed class OwnershipScenario(SimWorld world, VigilCluster cluster, Re
             }
         }
 
-        if (!held.IsLost && world.Choose("uses again", 3) == 2 && await IsStillOwnerAsync(session, held))
+        if (!held.IsLost && world.Choose("uses again", 3) == 2 && await IsStillOwnerAsync(worker, session, held))
         {
             world.Fail("Fenced", $"{worker.Name} can still write with token {held.Fence}, which it has released");
         }
@@ -136,12 +136,17 @@ internal sealed class OwnershipScenario(SimWorld world, VigilCluster cluster, Re
         }
     }
 
-    private static async Task<bool> IsStillOwnerAsync(Session session, LockHandle released)
+    private static async Task<bool> IsStillOwnerAsync(RecipeWorker worker, Session session, LockHandle released)
     {
+        var check = new TxnRequest { Compare = { released.IsOwner } };
+        if ((await worker.RepeatAsync(() => worker.Client.TxnAsync(check, CancellationToken.None))).Succeeded)
+        {
+            return true;
+        }
+
         if (released is not Leadership former)
         {
-            var write = new TxnRequest { Compare = { released.IsOwner } };
-            return (await session.CommitAsync(write, CancellationToken.None)).Succeeded;
+            return (await session.CommitAsync(check, CancellationToken.None)).Succeeded;
         }
 
         try

@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Vigil.Api;
@@ -31,6 +32,7 @@ internal sealed class WeakCall(WeakEtcd etcd, SimProcess member, string client) 
             status.Version = "3.7.1";
         }
 
+        etcd.RemoveHistory((IMessage)response);
         return error == Weakness.UnknownOutcome ? throw Unknown("raft: stopped") : (TResponse)response;
 
         async Task<T> ServeAsync<T>(object changed) => (T)(object)await continuation((TRequest)changed, context);
@@ -40,14 +42,27 @@ internal sealed class WeakCall(WeakEtcd etcd, SimProcess member, string client) 
         TRequest request,
         IServerStreamWriter<TResponse> responseStream,
         ServerCallContext context,
-        ServerStreamingServerMethod<TRequest, TResponse> continuation) => request switch
+        ServerStreamingServerMethod<TRequest, TResponse> continuation)
+    {
+        if (request is RangeRequest && etcd.Has(Weakness.NoRangeStream))
         {
-            RangeRequest when etcd.Has(Weakness.NoRangeStream) => throw new RpcException(
-                new Status(StatusCode.Unimplemented, "unknown method RangeStream for service etcdserverpb.KV")),
-            RangeRequest range when responseStream is IServerStreamWriter<RangeStreamResponse> parts => continuation(
-                request, (IServerStreamWriter<TResponse>)new WeakReads(etcd).StreamOf(range, parts), context),
-            _ => continuation(request, responseStream, context),
-        };
+            throw new RpcException(
+                new Status(StatusCode.Unimplemented, "unknown method RangeStream for service etcdserverpb.KV"));
+        }
+
+        return continuation(request, new Responses<TResponse>(responseStream, Change), context);
+
+        void Change(IMessage response)
+        {
+            if (request is RangeRequest range && response is RangeStreamResponse part)
+            {
+                response = part.RangeResponse;
+                new WeakReads(etcd).RemoveLeases(range, part.RangeResponse);
+            }
+
+            etcd.RemoveHistory(response);
+        }
+    }
 
     public override async Task DuplexStreamingServerHandler<TRequest, TResponse>(
         IAsyncStreamReader<TRequest> requestStream,
@@ -58,15 +73,15 @@ internal sealed class WeakCall(WeakEtcd etcd, SimProcess member, string client) 
         if (requestStream is IAsyncStreamReader<WatchRequest> requests
             && responseStream is IServerStreamWriter<WatchResponse> responses)
         {
-            using var watches = new WeakWatchStream(etcd, member.Clock, requests, responses);
-            await continuation(
-                (IAsyncStreamReader<TRequest>)(object)watches, (IServerStreamWriter<TResponse>)(object)watches, context);
+            using var watches = new WeakWatchStream(etcd, member.Clock, requests, responses, context.CancellationToken);
+            object both = watches;
+            await continuation((IAsyncStreamReader<TRequest>)both, (IServerStreamWriter<TResponse>)both, context);
             return;
         }
 
         var renewals = new Renewals<TRequest>(
             requestStream, () => etcd.ChooseError(member.Name, client, Weakness.NotPrimary) != Weakness.None);
-        await continuation(renewals, responseStream, context);
+        await continuation(renewals, new Responses<TResponse>(responseStream, etcd.RemoveHistory), context);
         if (renewals.HasFailed)
         {
             throw Unknown("not a primary lessor");
@@ -90,5 +105,22 @@ internal sealed class WeakCall(WeakEtcd etcd, SimProcess member, string client) 
 
         public async Task<bool> MoveNext(CancellationToken cancellationToken) =>
             !HasFailed && await requests.MoveNext(cancellationToken) && !(HasFailed = fails());
+    }
+
+    /// <summary>Changes a copy of each response.</summary>
+    private sealed class Responses<T>(IServerStreamWriter<T> responses, Action<IMessage> change)
+        : IServerStreamWriter<T>
+    {
+        public WriteOptions? WriteOptions { get; set; }
+
+        public Task WriteAsync(T message) => WriteAsync(message, CancellationToken.None);
+
+        public Task WriteAsync(T message, CancellationToken cancellationToken)
+        {
+            var original = message as IMessage ?? throw new ArgumentException("Not a message.", nameof(message));
+            var copy = original.Descriptor.Parser.ParseFrom(original.ToByteArray());
+            change(copy);
+            return responses.WriteAsync((T)copy, cancellationToken);
+        }
     }
 }

@@ -1,3 +1,5 @@
+using Google.Protobuf;
+using Vigil.Api;
 using Vigil.Sim.Engine;
 using Vigil.Sim.Testing;
 
@@ -11,6 +13,9 @@ internal sealed class WeakEtcd
 {
     /// <summary>The most periods with errors in an execution, so that retries succeed eventually.</summary>
     private const int MaxErrorPeriods = 6;
+
+    /// <summary>The time for which a member works after a period with errors, so that retries can succeed.</summary>
+    private static readonly TimeSpan Recovery = TimeSpan.FromSeconds(2);
 
     private static readonly Weakness[] Kinds =
         [.. Enum.GetValues<Weakness>().Where(static kind => int.IsPow2((int)kind))];
@@ -66,6 +71,23 @@ internal sealed class WeakEtcd
     /// <summary>Whether this execution has any of some behaviors.</summary>
     public bool Has(Weakness weaknesses) => (Weaknesses & weaknesses) != 0;
 
+    /// <summary>Removes the fields that only Vigil sends, if this execution has that behavior.</summary>
+    public void RemoveHistory(IMessage response)
+    {
+        if (!Has(Weakness.NoHistory))
+        {
+            return;
+        }
+
+        (response.Descriptor.FindFieldByName("header")?.Accessor.GetValue(response) as ResponseHeader)?.Epoch = 0;
+        (response as RangeResponse)?.ClearContainsSeen();
+        foreach (var result in (response as TxnResponse)?.Responses ?? [])
+        {
+            var write = result.ResponsePut ?? (IMessage?)result.ResponseDeleteRange;
+            RemoveHistory(write ?? result.ResponseRange ?? (IMessage)result.ResponseTxn);
+        }
+    }
+
     /// <summary>Chooses the error of a request, which is usually none. An error can last for a period.</summary>
     /// <param name="member">The member that has received the request.</param>
     /// <param name="client">The client that has sent it.</param>
@@ -78,9 +100,9 @@ internal sealed class WeakEtcd
         }
 
         var now = _world.Scheduler.Now;
-        if (_periods.TryGetValue(member, out var period) && now < period.Until)
+        if (_periods.TryGetValue(member, out var period) && now < period.Until + Recovery)
         {
-            return period.Error & possible;
+            return now < period.Until ? period.Error & possible : Weakness.None;
         }
 
         if (_errorPeriods == MaxErrorPeriods || _world.Fault("etcd.weak.error", _callsPerError) != 1)

@@ -39,10 +39,17 @@ internal sealed class WeakReads(WeakEtcd etcd)
         }
     }
 
-    /// <summary>Returns the stream for the parts of a range.</summary>
-    public IServerStreamWriter<RangeStreamResponse> StreamOf(
-        RangeRequest request, IServerStreamWriter<RangeStreamResponse> parts) =>
-        OmitsLeases(request) ? new PartsWithoutLeases(parts) : parts;
+    /// <summary>Changes the result of a read, or a part of it.</summary>
+    public void RemoveLeases(RangeRequest request, RangeResponse response)
+    {
+        if (etcd.Has(Weakness.KeysOnlyWithoutLease) && request is { KeysOnly: true, SortTarget: not SortTarget.Value })
+        {
+            foreach (var kv in response.Kvs)
+            {
+                kv.Lease = 0;
+            }
+        }
+    }
 
     /// <summary>A serializable read makes Vigil use the member's own state too.</summary>
     private static async Task<TxnResponse> CompareLocallyAsync(
@@ -61,17 +68,6 @@ internal sealed class WeakReads(WeakEtcd etcd)
             return await serve(request);
         }
     }
-
-    private static void ClearLeases(RangeResponse response)
-    {
-        foreach (var kv in response.Kvs)
-        {
-            kv.Lease = 0;
-        }
-    }
-
-    private bool OmitsLeases(RangeRequest request) =>
-        etcd.Has(Weakness.KeysOnlyWithoutLease) && request is { KeysOnly: true, SortTarget: not SortTarget.Value };
 
     private bool LimitsFirst(RangeRequest request) => etcd.Has(Weakness.LimitBeforeSort) && request is
     {
@@ -144,24 +140,6 @@ internal sealed class WeakReads(WeakEtcd etcd)
             response.Kvs.Add(first);
         }
 
-        if (OmitsLeases(request))
-        {
-            ClearLeases(response);
-        }
-    }
-
-    private sealed class PartsWithoutLeases(IServerStreamWriter<RangeStreamResponse> parts)
-        : IServerStreamWriter<RangeStreamResponse>
-    {
-        public WriteOptions? WriteOptions { get; set; }
-
-        public Task WriteAsync(RangeStreamResponse message) => WriteAsync(message, CancellationToken.None);
-
-        public Task WriteAsync(RangeStreamResponse message, CancellationToken cancellationToken)
-        {
-            var part = RangeStreamResponse.Parser.ParseFrom(message.ToByteArray());
-            ClearLeases(part.RangeResponse);
-            return parts.WriteAsync(part, cancellationToken);
-        }
+        RemoveLeases(request, response);
     }
 }

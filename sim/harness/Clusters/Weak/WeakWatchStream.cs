@@ -14,7 +14,8 @@ internal sealed class WeakWatchStream(
     WeakEtcd etcd,
     TimeProvider clock,
     IAsyncStreamReader<WatchRequest> requests,
-    IServerStreamWriter<WatchResponse> responses)
+    IServerStreamWriter<WatchResponse> responses,
+    CancellationToken ended)
     : IAsyncStreamReader<WatchRequest>, IServerStreamWriter<WatchResponse>, IDisposable
 {
     private const int MaxBatchRevisions = 1000;
@@ -53,6 +54,7 @@ internal sealed class WeakWatchStream(
     {
         // The server may reuse the memory of its message.
         var response = WatchResponse.Parser.ParseFrom(message.ToByteArray());
+        etcd.RemoveHistory(response);
         _header = response.Header?.Revision > _header.Revision ? response.Header : _header;
         var watch = _watches.GetValueOrDefault(response.WatchId);
         if (response.Created)
@@ -93,7 +95,7 @@ internal sealed class WeakWatchStream(
     {
         if (request.CreateRequest is { } create)
         {
-            var isDuplicate = create.WatchId != 0 && _watches.GetValueOrDefault(create.WatchId) is { IsCompacted: true };
+            var isDuplicate = create.WatchId != 0 && IsCompacted(create.WatchId);
             var cuts = create.Fragment && etcd.Has(Weakness.LargeBatches);
             _creating.Enqueue(new Watcher(create.StartRevision, cuts, isDuplicate));
 
@@ -101,7 +103,7 @@ internal sealed class WeakWatchStream(
             create.StartRevision = isDuplicate ? -1 : create.StartRevision;
             create.Fragment &= !cuts;
         }
-        else if (request.CancelRequest is { WatchId: var id } && _watches.GetValueOrDefault(id) is { IsCompacted: true })
+        else if (request.CancelRequest is { WatchId: var id } && IsCompacted(id))
         {
             _watches.Remove(id);
             Send(new WatchResponse { Header = _header, WatchId = id, Canceled = true }, watch: null);
@@ -110,6 +112,8 @@ internal sealed class WeakWatchStream(
 
         return request.ProgressRequest is null || !DropsProgress();
     }
+
+    private bool IsCompacted(long id) => _watches.GetValueOrDefault(id) is { IsCompacted: true };
 
     private bool DropsProgress() => _watches.Values.Any(static watch => watch.IsCompacted)
         || (etcd.Has(Weakness.DroppedProgress)
@@ -193,7 +197,7 @@ internal sealed class WeakWatchStream(
         }
     }
 
-    /// <summary>Sends a response after all earlier ones. A failure also fails the server's next write.</summary>
+    /// <summary>Sends a response after all earlier ones.</summary>
     private void Send(WatchResponse response, Watcher? watch)
     {
         var cuts = watch is { HasFragments: true } && response.Events.Count > 0;
@@ -203,9 +207,16 @@ internal sealed class WeakWatchStream(
     private async Task SendAfterAsync(Task previous, IEnumerable<WatchResponse> parts)
     {
         await previous;
-        foreach (var part in parts.TakeWhile(_ => !_isDisposed))
+        try
         {
-            await responses.WriteAsync(part);
+            foreach (var part in parts.TakeWhile(_ => !_isDisposed && !ended.IsCancellationRequested))
+            {
+                await responses.WriteAsync(part);
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            // The call has ended during the write. The server learns that from the token.
         }
     }
 

@@ -42,6 +42,9 @@ internal enum Weakness
     /// <summary><c>RangeStream</c> is not implemented, as before etcd 3.7.</summary>
     NoRangeStream = 2048,
 
+    /// <summary>Responses don't name their history, and reads don't verify a revision that was seen.</summary>
+    NoHistory = 4096,
+
     /// <summary>The temporary errors. Unlike the other behaviors, they are faults.</summary>
     Errors = DroppedProposals | Overload | UnknownOutcome | NotPrimary,
 
@@ -49,7 +52,8 @@ internal enum Weakness
     Watches = LargeBatches | DroppedProgress | CompactedWatchesStay,
 
     /// <summary>The behaviors of etcd 3.7.</summary>
-    Newest = Errors | Watches | StaleComparisons | KeysOnlyWithoutLease | NegativeRevisions | LimitBeforeSort,
+    Newest = Errors | Watches | StaleComparisons | KeysOnlyWithoutLease | NegativeRevisions | LimitBeforeSort
+        | NoHistory,
 
     All = Newest | NoRangeStream,
 }
