@@ -16,7 +16,7 @@ internal sealed class LocalLeaseIssuer(LocalBackend backend) : ILeaseIssuer
     public Exception ClosedException() => backend.Engine.ClosedException();
 
     public async Task<(LeaseKeepAliveResponse Answer, long Since)> RenewAsync(
-        long leaseId, Action<Exception> onRetry, CancellationToken cancellationToken)
+        long leaseId, TimeSpan failover, Action<Exception> onRetry, CancellationToken cancellationToken)
     {
         var since = Time.GetTimestamp();
         var timeToLive = await backend.KeepLeaseAliveOnceAsync(leaseId, cancellationToken);

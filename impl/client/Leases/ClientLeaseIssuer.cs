@@ -20,9 +20,9 @@ internal sealed record ClientLeaseIssuer(VigilClient Client, LeaseKeeper Keeper,
     public Exception ClosedException() => new ObjectDisposedException(nameof(VigilClient));
 
     public async Task<(LeaseKeepAliveResponse Answer, long Since)> RenewAsync(
-        long leaseId, Action<Exception> onRetry, CancellationToken cancellationToken)
+        long leaseId, TimeSpan failover, Action<Exception> onRetry, CancellationToken cancellationToken)
     {
-        var renewal = await Keeper.RepeatAsync(leaseId, onRetry, cancellationToken);
+        var renewal = await Keeper.RepeatAsync(leaseId, failover, onRetry, cancellationToken);
         await (Verify?.Invoke(renewal.Answer.Header, cancellationToken) ?? Task.CompletedTask);
         return renewal;
     }

@@ -19,11 +19,12 @@ internal interface ILeaseIssuer
 
     /// <summary>Renews a lease once. It repeats the attempt until it is answered, rejected or canceled.</summary>
     /// <param name="leaseId">The lease.</param>
+    /// <param name="failover">The longest wait for a silent server if there is another one; zero for no limit.</param>
     /// <param name="onRetry">Receives the failure of each attempt that is repeated.</param>
     /// <param name="cancellationToken">Cancels the renewal.</param>
     /// <returns>The response, and the timestamp at which the successful attempt began.</returns>
     Task<(LeaseKeepAliveResponse Answer, long Since)> RenewAsync(
-        long leaseId, Action<Exception> onRetry, CancellationToken cancellationToken);
+        long leaseId, TimeSpan failover, Action<Exception> onRetry, CancellationToken cancellationToken);
 
     /// <summary>Revokes a lease if possible. Otherwise, the lease has ended already or is left to expire.</summary>
     Task ReleaseAsync(long leaseId, CancellationToken cancellationToken);

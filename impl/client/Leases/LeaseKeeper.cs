@@ -75,8 +75,10 @@ internal sealed class LeaseKeeper(
     /// <inheritdoc cref="ILeaseIssuer.RenewAsync"/>
     /// <remarks>The time-out limits each attempt, and the pauses grow over all of them.</remarks>
     public async Task<(LeaseKeepAliveResponse Answer, long Since)> RepeatAsync(
-        long leaseId, Action<Exception> onRetry, CancellationToken cancellationToken)
+        long leaseId, TimeSpan failover, Action<Exception> onRetry, CancellationToken cancellationToken)
     {
+        var isShorter = failover < options.RequestTimeout || options.RequestTimeout == Timeout.InfiniteTimeSpan;
+        var limit = endpoints.Count > 1 && failover > TimeSpan.Zero && isShorter ? failover : options.RequestTimeout;
         Enter();
         try
         {
@@ -84,7 +86,7 @@ internal sealed class LeaseKeeper(
             {
                 var (stream, since) = (Current(), time.GetTimestamp());
                 var answers = stream.Answers;
-                using var timeout = LongTimers.CancelAfter(options.RequestTimeout, time);
+                using var timeout = LongTimers.CancelAfter(limit, time);
                 using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
                 try
                 {

@@ -70,6 +70,11 @@ internal sealed class LeaseTerm
     /// <summary>The limit of a renewal that begins without any time left.</summary>
     private TimeSpan Patience => TimeToLive is { Ticks: > 0 } known ? known : _issuer.FirstRenewalTimeout;
 
+    /// <summary>Leaves a second server as much time as the first, but allows each of them a second.</summary>
+    private TimeSpan Failover => TimeToLive is { Ticks: > 0 } known
+        ? TimeSpan.FromSeconds(Math.Max(1, known.TotalSeconds / RenewalsPerTimeToLive))
+        : TimeSpan.Zero;
+
     /// <summary>Renews an existing lease for as long as the caller enumerates, or until the lease has ended.</summary>
     /// <param name="issuer">Renews the lease.</param>
     /// <param name="id">The lease.</param>
@@ -120,7 +125,7 @@ internal sealed class LeaseTerm
 
         using var expiry = LongTimers.CancelAfter(left > TimeSpan.Zero ? left : Patience, _issuer.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(expiry.Token, cancellationToken);
-        var (answer, sent) = await _issuer.RenewAsync(_id, failure => _lastFailure = failure, either.Token);
+        var (answer, sent) = await _issuer.RenewAsync(_id, Failover, failure => _lastFailure = failure, either.Token);
         lock (_gate)
         {
             // A holder that was told of the loss must not get the lease back.

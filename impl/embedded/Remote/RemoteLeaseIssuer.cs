@@ -17,8 +17,8 @@ internal sealed class RemoteLeaseIssuer(RemoteConnection connection) : ILeaseIss
     public Exception ClosedException() => new ObjectDisposedException(nameof(VigilStore));
 
     public Task<(LeaseKeepAliveResponse Answer, long Since)> RenewAsync(
-        long leaseId, Action<Exception> onRetry, CancellationToken cancellationToken) =>
-        connection.CallAsync(token => _client.RenewAsync(leaseId, onRetry, token), cancellationToken);
+        long leaseId, TimeSpan failover, Action<Exception> onRetry, CancellationToken cancellationToken) =>
+        connection.CallAsync(token => _client.RenewAsync(leaseId, failover, onRetry, token), cancellationToken);
 
     public Task ReleaseAsync(long leaseId, CancellationToken cancellationToken) =>
         _client.ReleaseAsync(leaseId, cancellationToken);

@@ -1,8 +1,10 @@
 using System.Buffers;
 using System.Text.Json;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Vigil.Core;
 using Vigil.Embedded;
+using Vigil.Embedded.Hosting;
 using Vigil.Properties.Threads.Stores;
 using Vigil.Replica;
 using Vigil.Seams.Hosting;
@@ -64,10 +66,29 @@ public sealed class EmbeddedStoreTests
     public Task Threads_can_hold_leases_and_enable_telemetry() => Concurrently.Test(CreateWithLease)
         .Operation(HoldAndReleaseAsync, "Hold")
         .Operation(store => store.EnableTelemetry(NullLoggerFactory.Instance, null))
+        .Operation(store => store.Logger.IsEnabled(LogLevel.Error), "Log")
         .Operation(store => store.PutAsync("a", "x"))
         .Finally(store => store.DisposeAsync().AsTask())
         .WithMaxCalls(before: 1, perThread: 1, after: 0)
         .CheckAsync();
+
+    /// <summary>A watch that is behind must not undo what a reload has read.</summary>
+    [Simulated(Executions = 40)]
+    public async Task A_reload_of_the_configuration_has_the_earlier_writes()
+    {
+        await using var store = VigilStore.CreateInMemory(Options);
+        using var settings = new StoreConfigurationProvider(store, prefix: "");
+        settings.Load();
+
+        await Task.WhenAll(Task.Run(() => WriteAndReloadAsync("a")), Task.Run(() => WriteAndReloadAsync("b")));
+
+        async Task WriteAndReloadAsync(string key)
+        {
+            await store.PutAsync(key, "x");
+            settings.Load();
+            Assert.True(settings.TryGet(key, out _));
+        }
+    }
 
     [Simulated(Executions = 70)]
     public Task A_call_during_disposal_completes_or_is_rejected() => Concurrently.Test(CreateWithLease)

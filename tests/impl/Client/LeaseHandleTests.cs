@@ -68,6 +68,20 @@ public sealed class LeaseHandleTests : IDisposable
     }
 
     [Fact]
+    public async Task A_silent_server_is_left_while_another_one_can_still_renew()
+    {
+        var (clock, healthy) = (new FakeTimeProvider(), new LeaseServer());
+        await using var client = Connect(new UnpausedClock(clock), healthy);
+        var lease = HoldDueLease(client);
+        await (await _server.AcceptAsync(TimeLimit)).TakeAsync(TimeLimit);
+
+        clock.Advance(TimeSpan.FromSeconds(Seconds / 3));
+
+        Assert.Equal(Id, await (await healthy.AcceptAsync(TimeLimit)).TakeAsync(TimeLimit));
+        Assert.False(lease.IsLost);
+    }
+
+    [Fact]
     public async Task Disposing_the_client_loses_the_lease()
     {
         var client = Connect(new FakeTimeProvider());
@@ -88,8 +102,8 @@ public sealed class LeaseHandleTests : IDisposable
         return lease.LossCause!;
     }
 
-    private VigilClient Connect(TimeProvider time) => new(
-        [_server],
+    private VigilClient Connect(TimeProvider time, params CallInvoker[] others) => new(
+        [_server, .. others],
         new() { BackoffMin = TimeSpan.FromMilliseconds(1), RequestTimeout = Timeout.InfiniteTimeSpan },
         time,
         new OsEntropy());
