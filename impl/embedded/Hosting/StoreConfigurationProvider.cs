@@ -57,7 +57,7 @@ internal sealed class StoreConfigurationProvider(VigilStore store, Bytes prefix)
             catch (Exception e)
             {
                 store.Logger.SettingsNotWatched(e, prefix.ToEscapedString());
-                await Task.WhenAny(Task.Delay(RetryPause, store.Backend.Time, ending));
+                await Task.WhenAny(LongTimers.DelayAsync(RetryPause, store.Backend.Time, ending));
             }
         }
     }

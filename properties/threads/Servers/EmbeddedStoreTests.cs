@@ -74,21 +74,10 @@ public sealed class EmbeddedStoreTests
 
     /// <summary>A watch that is behind must not undo what a reload has read.</summary>
     [Simulated(Executions = 40)]
-    public async Task A_reload_of_the_configuration_has_the_earlier_writes()
-    {
-        await using var store = VigilStore.CreateInMemory(Options);
-        using var settings = new StoreConfigurationProvider(store, prefix: "");
-        settings.Load();
-
-        await Task.WhenAll(Task.Run(() => WriteAndReloadAsync("a")), Task.Run(() => WriteAndReloadAsync("b")));
-
-        async Task WriteAndReloadAsync(string key)
-        {
-            await store.PutAsync(key, "x");
-            settings.Load();
-            Assert.True(settings.TryGet(key, out _));
-        }
-    }
+    public Task A_reload_of_the_configuration_has_the_earlier_writes() => Concurrently.Test(() => new Settings())
+        .Operation(Keys, (settings, key) => settings.WriteAndReloadAsync(key), "Reload")
+        .WithMaxCalls(before: 1, perThread: 1, after: 0)
+        .CheckAsync();
 
     [Simulated(Executions = 70)]
     public Task A_call_during_disposal_completes_or_is_rejected() => Concurrently.Test(CreateWithLease)
@@ -220,6 +209,27 @@ public sealed class EmbeddedStoreTests
         {
             await Store.DisposeAsync();
             Folder?.Dispose();
+        }
+    }
+
+    private sealed class Settings : IDisposable
+    {
+        private readonly VigilStore _store = VigilStore.CreateInMemory(Options);
+        private readonly StoreConfigurationProvider _provider;
+
+        public Settings() => _provider = new StoreConfigurationProvider(_store, prefix: "");
+
+        public async Task WriteAndReloadAsync(Bytes key)
+        {
+            await _store.PutAsync(key, "x");
+            _provider.Load();
+            Assert.True(_provider.TryGet($"{key}", out _));
+        }
+
+        public void Dispose()
+        {
+            _provider.Dispose();
+            _store.Dispose();
         }
     }
 }
