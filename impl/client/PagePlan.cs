@@ -8,7 +8,8 @@ namespace Vigil.Client;
 /// <remarks>
 /// etcd counts the whole range of a request, whatever its limit. For a descending page, it also loads and sorts that
 /// range. Pages of the whole remainder would therefore take quadratic time. Instead, a part with too many keys is
-/// halved at a key between its bounds, and a read of one key gives the count and the first key of the upper half.
+/// halved at a key between its bounds, and a read of one key gives the count and the first key of the upper half. On
+/// Vigil, a page costs only its own keys, so nothing is halved.
 /// </remarks>
 internal sealed class PagePlan
 {
@@ -18,7 +19,7 @@ internal sealed class PagePlan
     private const int PageBytes = 1 << 20;
 
     /// <summary>The pages that an ascending part can have. Counting a key costs much less than loading it.</summary>
-    private const int AscendingPages = 8;
+    private const int AscendingPages = 2;
 
     private readonly RangeRequest _whole;
 
@@ -28,7 +29,10 @@ internal sealed class PagePlan
     private long _fittingKeys = MaxPageKeys;
     private int _longestKey;
 
-    /// <summary>The key at which the next request halves the top part; null if that request reads a page.</summary>
+    /// <summary>Whether the server is Vigil; null before its first response.</summary>
+    private bool? _hasCheapPages;
+
+    /// <summary>The key from which the next request counts the top part; null if that request reads a page.</summary>
     private ByteString? _middle;
 
     /// <param name="whole">The range. It is sorted by key, and has no limit and no filter.</param>
@@ -47,7 +51,12 @@ internal sealed class PagePlan
     public RangeRequest Next()
     {
         var part = _parts.Peek();
-        _middle = part.Count > _fittingKeys * (Descends ? 1 : AscendingPages) ? FindMiddle(part) : null;
+        _middle = _hasCheapPages switch
+        {
+            null when Descends && !part.End.IsEmpty => part.Key,
+            false when part.Count > _fittingKeys * (Descends ? 1 : AscendingPages) => FindMiddle(part),
+            _ => null,
+        };
         return _middle is null
             ? new RangeRequest(_whole) { Key = part.Key, RangeEnd = part.End, Limit = _pageKeys }
             : new RangeRequest
@@ -67,6 +76,7 @@ internal sealed class PagePlan
     public bool Take(RangeResponse response, double headroom)
     {
         var part = _parts.Pop();
+        _hasCheapPages = response.Header.Epoch != 0;
         _longestKey = response.Kvs.Select(static pair => pair.Key.Length).Append(_longestKey).Max();
         if (_middle is not null)
         {
@@ -102,16 +112,21 @@ internal sealed class PagePlan
 
     private void Split(Part part, ByteString middle, RangeResponse above)
     {
-        if (above.Kvs is not [var first, ..])
+        if (middle.Equals(part.Key))
+        {
+            _parts.Push(part with { Count = above.Count });
+        }
+        else if (above.Kvs is [var first, ..])
+        {
+            var lower = new Part(part.Key, middle, part.Count - above.Count);
+            var upper = new Part(first.Key, part.End, above.Count);
+            _parts.Push(Descends ? lower : upper);
+            _parts.Push(Descends ? upper : lower);
+        }
+        else
         {
             _parts.Push(part with { End = middle, EmptyHalves = part.EmptyHalves + 1 });
-            return;
         }
-
-        var lower = new Part(part.Key, middle, part.Count - above.Count);
-        var upper = new Part(first.Key, part.End, above.Count);
-        _parts.Push(Descends ? lower : upper);
-        _parts.Push(Descends ? upper : lower);
     }
 
     /// <summary>Finds a key between the bounds, which it reads as fractions; null if they are too close.</summary>

@@ -60,7 +60,7 @@ public sealed class PagePlanTests
     [InlineData(SortOrder.None)]
     [InlineData(SortOrder.Descend)]
     public void Keys_that_differ_only_in_trailing_zeros_are_all_read(SortOrder order) => Assert.InRange(
-        Read(Enumerable.Range(1, 50).Select(static i => new byte[i]), order, valueBytes: 1 << 20).Requests, 1, 200);
+        Read(Enumerable.Range(1, 50).Select(static i => new byte[i]), order, valueBytes: 1 << 20).Requests, 1, 10 * 50);
 
     private static byte[] Utf8(string text) => System.Text.Encoding.UTF8.GetBytes(text);
 
@@ -80,7 +80,7 @@ public sealed class PagePlanTests
             var count = (request.RangeEnd.Equals(all.RangeEnd) ? keys.Count : IndexOf(request.RangeEnd)) - from;
             var (taken, descends) = ((int)Math.Min(count, request.Limit), request.SortOrder == SortOrder.Descend);
             var page = Enumerable.Range(0, taken).Select(i => keys[descends ? from + count - 1 - i : from + i]);
-            var response = new RangeResponse { Count = count, More = taken < count };
+            var response = new RangeResponse { Header = new(), Count = count, More = taken < count };
             response.Kvs.Add(page.Select(key => new KeyValue { Key = key, Value = value }));
             cost += count + (LoadCost * (descends ? count : taken));
             if (plan.Take(response, headroom: 100))
