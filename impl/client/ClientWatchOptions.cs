@@ -72,7 +72,10 @@ public sealed record ClientWatchOptions
     /// value is <see langword="null"/>, the position is not saved.
     /// </summary>
     /// <remarks>
-    /// <para>A saved position overrides all other options that choose where the watch starts.</para>
+    /// <para>
+    /// A saved position overrides all other options that choose where the watch starts. If the store no longer has the
+    /// history of that position, the watch reports a reset.
+    /// </para>
     /// <para>
     /// The watch saves its position when you request the next response. After a crash, the watch therefore delivers the
     /// response that you were processing again, from the start of its revision, and skips nothing. The one exception is
@@ -160,11 +163,7 @@ public sealed record ClientWatchOptions
     /// <exception cref="ArgumentException">The options contradict each other.</exception>
     internal void Check()
     {
-        if (CursorStore is not null && CursorName.Length == 0)
-        {
-            throw new ArgumentException("A watch with a CursorStore needs a CursorName.", nameof(CursorName));
-        }
-
+        SavedPosition.Check(CursorStore, CursorName);
         if (FromLastRevision && SnapshotFirst)
         {
             throw new ArgumentException(

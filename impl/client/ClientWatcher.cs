@@ -15,7 +15,6 @@ internal sealed class ClientWatcher(
     private readonly WatchCursor _cursor = new(startRevision);
     private readonly ProgressRequests _progress = new();
     private ServerWatch? _watch;
-    private StoreMark _store = options.Origin;
     private bool _wasCreated;
 
     /// <summary>Whether the watch needs a stream of its own.</summary>
@@ -25,6 +24,8 @@ internal sealed class ClientWatcher(
     private int _failures;
 
     public long Next => _cursor.Next;
+
+    public StoreMark Store { get; private set; } = options.Origin;
 
     /// <summary>Ends by an exception, with its reader, or when it is canceled.</summary>
     public async IAsyncEnumerable<WatchResponse> ReadAllAsync(
@@ -119,8 +120,12 @@ internal sealed class ClientWatcher(
     /// <exception cref="StoreResetException">The store was reset.</exception>
     private async ValueTask VerifyStoreAsync(ResponseHeader created, CancellationToken cancellationToken)
     {
-        _store = await _store.VerifyAsync(
-            created, () => readAnyway(StoreMark.Probe(options.Range.Key), cancellationToken));
+        var present = await Store.VerifyAsync(
+            created,
+            options.Range.Key,
+            probe => readAnyway(probe, cancellationToken),
+            mayLackLeader: !options.RequireLeader);
+        Store = _cursor.Next == 0 ? StoreMark.Of(created) : Store.ContinuedIn(present, _cursor.Next);
     }
 
     private void Close()
@@ -159,15 +164,16 @@ internal sealed class ClientWatcher(
 
         if (!response.Created)
         {
-            _store = _store.Reached(response.Header.Revision);
             _progress.Answer(response);
-            return _cursor.Deliver(response, observer);
+            var isNews = _cursor.Deliver(response, observer);
+            Store = isNews ? Store.After(response) : Store;
+            return isNews;
         }
 
         if (_cursor.Next == 0 && options.Start?.Take() is { } start && !start.Equals(response.Header))
         {
             // A later call has overtaken the creation, so the watch starts again from the revision before that call.
-            (response.Header, _store) = (start, StoreMark.Of(start));
+            (response.Header, Store) = (start, StoreMark.Of(start));
             Close();
         }
 

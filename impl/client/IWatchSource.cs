@@ -10,6 +10,9 @@ internal interface IWatchSource
     /// </summary>
     long Next { get; }
 
+    /// <summary>The history to which <see cref="Next"/> refers. Only the reader may read this property.</summary>
+    StoreMark Store { get; }
+
     /// <summary>
     /// Ends by an exception, with its reader, or when it is canceled; then without an exception, which would pass
     /// through every layer above. Can be enumerated only once.

@@ -6,23 +6,23 @@ internal sealed class MemoryCursorStore : IWatchCursorStore
 {
     /// <summary>Guards <see cref="_positions"/>.</summary>
     private readonly object _gate = new();
-    private readonly SortedDictionary<string, long> _positions = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, WatchPosition> _positions = new(StringComparer.Ordinal);
 
     /// <inheritdoc/>
-    public ValueTask<long?> LoadAsync(string name, CancellationToken cancellationToken)
+    public ValueTask<WatchPosition?> LoadAsync(string name, CancellationToken cancellationToken)
     {
         lock (_gate)
         {
-            return ValueTask.FromResult(_positions.TryGetValue(name, out var position) ? position : (long?)null);
+            return ValueTask.FromResult(_positions.GetValueOrDefault(name));
         }
     }
 
     /// <inheritdoc/>
-    public ValueTask SaveAsync(string name, long nextRevision, CancellationToken cancellationToken)
+    public ValueTask SaveAsync(string name, WatchPosition position, CancellationToken cancellationToken)
     {
         lock (_gate)
         {
-            _positions[name] = nextRevision;
+            _positions[name] = position;
         }
 
         return ValueTask.CompletedTask;

@@ -69,13 +69,9 @@ internal sealed class RangePages(
         endpoint.Kv.RangeAsync(range, call);
 
     /// <summary>A restored store can have the same revision with other contents.</summary>
-    private static void VerifySameStore(ResponseHeader first, ResponseHeader header)
+    private static void VerifySameStore(StoreMark first, RangeResponse page)
     {
-        try
-        {
-            StoreMark.Of(first).Verify(header);
-        }
-        catch (StoreResetException reset)
+        if (first.FindReset(page) is { } reset)
         {
             throw new RpcException(new Status(EtcdErrors.Compacted.Code, EtcdErrors.Compacted.Message, reset));
         }
@@ -88,11 +84,12 @@ internal sealed class RangePages(
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var (limit, failures) = (options.RequestTimeout, 0);
-        ResponseHeader? first = null;
+        StoreMark? first = null;
         while (!plan.IsComplete)
         {
             var (request, began) = (plan.Next(), time.GetTimestamp());
             request.Revision = request.Revision > 0 ? request.Revision : first?.Revision ?? request.Revision;
+            first?.AskIn(request);
             RangeResponse response;
             try
             {
@@ -126,7 +123,7 @@ internal sealed class RangePages(
                 continue;
             }
 
-            VerifySameStore(first ??= response.Header, response.Header);
+            VerifySameStore(first ??= StoreMark.Of(response.Header), response);
             failures = 0;
             var headroom = limit > TimeSpan.Zero ? PageShare * (limit / time.GetElapsedTime(began)) : double.MaxValue;
             if (plan.Take(response, headroom))

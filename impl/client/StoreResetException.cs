@@ -5,8 +5,8 @@ namespace Vigil.Client;
 /// <summary>The exception that is thrown when a watch can't continue because the store was reset.</summary>
 /// <remarks>
 /// <para>
-/// A store is reset when an in-memory server restarts, or when a cluster is restored from a backup. The client detects
-/// a reset when the cluster ID changes or the revision decreases.
+/// A store is reset when it loses revisions that the watch has passed. That can happen when an in-memory server
+/// restarts, a backup is restored, a new cluster is forced, or a data directory is replaced.
 /// </para>
 /// <para>
 /// As after a compaction, the history that the watch needs is gone, so one handler can recover from both. Read the keys
@@ -24,7 +24,7 @@ public sealed class StoreResetException : WatchCompactedException
         : base(
             new WatchResponse { Header = header, Canceled = true, CompactRevision = header.Revision },
             $"the store was reset: {evidence}. It restarted without its data, or was restored from a backup. Read the"
-            + " keys again and watch from the next revision, or set ClientWatchOptions.Resync.")
+            + " keys again and watch from the next revision, or set Resync in the options of the watch.")
     {
     }
 }

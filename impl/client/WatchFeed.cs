@@ -19,8 +19,8 @@ internal sealed class WatchFeed(
     Func<RangeRequest, bool, CancellationToken, Task<RangeResponse>> readSnapshot)
 {
     private readonly ProgressRequests _progress = new();
+    private readonly SavedPosition? _saved = SavedPosition.For(options.CursorStore, options.CursorName);
     private bool _wasCreated;
-    private long? _saved;
 
     /// <summary>The store to which the start revision of the next source refers.</summary>
     private StoreMark _origin = options.Origin;
@@ -43,21 +43,14 @@ internal sealed class WatchFeed(
             pending?.Dispose();
         }
 
-        if (start > options.StartRevision)
-        {
-            // Unlike a start revision, which may be in the future, this position follows a revision that existed.
-            _origin = _origin.Reached(start.Value - 1);
-        }
-
         if (start is null && (options.SnapshotFirst || options.FromLastRevision))
         {
             var first = options.SnapshotFirst
                 ? await ReadSnapshotAsync(waitsForServer: false, cancellationToken)
                 : await ReadNewestAsync(cancellationToken);
-            _origin = StoreMark.Of(first.Header);
-            start = first.Header.Revision + 1;
+            (start, _origin) = (first.Header.Revision + 1, StoreMark.OfFirst(first));
             yield return first;
-            await SaveAsync(start.Value, cancellationToken);
+            await SaveAsync(start.Value, _origin, cancellationToken);
         }
 
         start ??= options.StartRevision;
@@ -73,7 +66,7 @@ internal sealed class WatchFeed(
                     {
                         // Before the first event: otherwise a crash while it is processed would resume from a later
                         // revision.
-                        await SaveAsync(source.Next, cancellationToken);
+                        await SaveAsync(source.Next, source.Store, cancellationToken);
                         if (!options.CreatedNotify)
                         {
                             continue;
@@ -89,7 +82,7 @@ internal sealed class WatchFeed(
                             yield return responses.Current;
                         }
 
-                        await SaveAsync(source.Next, cancellationToken);
+                        await SaveAsync(source.Next, source.Store, cancellationToken);
                     }
                     while (--answered > 0);
                 }
@@ -108,9 +101,9 @@ internal sealed class WatchFeed(
             // The watch must survive unreachable servers here too, as it survives broken streams.
             var snapshot = await ReadSnapshotAsync(waitsForServer: true, cancellationToken);
             start = snapshot.Header.Revision + 1;
+            _origin = StoreMark.OfFirst(snapshot);
             yield return snapshot;
-            await SaveAsync(start.Value, cancellationToken);
-            _origin = StoreMark.Of(snapshot.Header);
+            await SaveAsync(start.Value, _origin, cancellationToken);
         }
     }
 
@@ -176,17 +169,25 @@ internal sealed class WatchFeed(
         return response;
     }
 
-    private async Task<long?> LoadAsync(CancellationToken cancellationToken) => options.CursorStore is { } store
-        ? await store.LoadAsync(options.CursorName, cancellationToken)
-        : null;
+    /// <summary>Returns the saved start, if there is one, and makes its history the origin.</summary>
+    private async ValueTask<long?> LoadAsync(CancellationToken cancellationToken)
+    {
+        if (_saved is not null && await _saved.LoadAsync(options.StartRevision, cancellationToken) is { } position)
+        {
+            _origin = position.Store.Within(options.Range);
+            return position.NextRevision;
+        }
+
+        if (_origin.Revision > 0)
+        {
+            // The caller has read the current revision, which would be another one after a crash.
+            await SaveAsync(options.StartRevision, _origin, cancellationToken);
+        }
+
+        return null;
+    }
 
     /// <summary>Called when the consumer requests the next response, and so has processed the previous one.</summary>
-    private async ValueTask SaveAsync(long next, CancellationToken cancellationToken)
-    {
-        if (options.CursorStore is { } store && next != _saved)
-        {
-            await store.SaveAsync(options.CursorName, next, cancellationToken);
-            _saved = next;
-        }
-    }
+    private ValueTask SaveAsync(long next, StoreMark store, CancellationToken cancellationToken) =>
+        _saved?.SaveAsync(next, store, cancellationToken) ?? ValueTask.CompletedTask;
 }

@@ -474,6 +474,18 @@ public sealed class WatchableStore
         }
     }
 
+    /// <summary>The oldest revision that can be read, which is neither compacted nor skipped.</summary>
+    internal long OldestRevision
+    {
+        get
+        {
+            using (_lock.Enter())
+            {
+                return _mvcc.Keyspace.Log.AtOrAfter(Math.Max(1, _mvcc.CompactRevision));
+            }
+        }
+    }
+
     /// <inheritdoc cref="Timeline.Contains"/>
     internal bool? Contains(long epoch, long revision)
     {

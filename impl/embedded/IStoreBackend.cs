@@ -51,8 +51,8 @@ internal interface IStoreBackend : IAsyncDisposable
     /// <returns>Null without retention, and for a remote store, whose protocol has no such request.</returns>
     HistoryHold? HoldHistory(long? revision) => null;
 
-    /// <summary>Reads the compacted revision, given any key that the user may read.</summary>
-    Task<long> ReadCompactRevisionAsync(Bytes key, CancellationToken cancellationToken);
+    /// <summary>Reads the oldest readable revision, given any key that the user may read.</summary>
+    Task<long> ReadOldestRevisionAsync(Bytes key, CancellationToken cancellationToken);
 
     /// <summary>Enumerates the changes of a key between two past revisions, inclusive.</summary>
     IAsyncEnumerable<Event> ReadChangesAsync(Bytes key, long first, long last, CancellationToken cancellationToken);

@@ -11,8 +11,7 @@ internal static class KeyHistory
     {
         // If each history began at the compacted revision, overlapping ones could delay retention forever.
         using var hold = backend.HoldHistory(revision: null);
-        var compacted = await backend.ReadCompactRevisionAsync(key, cancellationToken);
-        var oldest = Math.Max(1, Math.Max(compacted, hold?.Revision ?? 0));
+        var oldest = Math.Max(await backend.ReadOldestRevisionAsync(key, cancellationToken), hold?.Revision ?? 0);
         var read = await backend.GetAsync(new RangeOp(key) { Revision = oldest }, cancellationToken);
         if (read.Kvs is [var pair])
         {

@@ -68,8 +68,8 @@ internal sealed class LocalBackend(StoreEngine engine) : IStoreBackend
     public HistoryHold? HoldHistory(long? revision) =>
         engine.Options is { RetainFor: null, RetainRevisions: null } ? null : engine.Store.HoldHistory(revision);
 
-    public Task<long> ReadCompactRevisionAsync(Bytes key, CancellationToken cancellationToken) =>
-        Task.FromResult(CompactRevision);
+    public Task<long> ReadOldestRevisionAsync(Bytes key, CancellationToken cancellationToken) =>
+        Task.FromResult(engine.Store.OldestRevision);
 
     public IAsyncEnumerable<Event> ReadChangesAsync(
         Bytes key, long first, long last, CancellationToken cancellationToken) =>

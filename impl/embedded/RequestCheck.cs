@@ -33,6 +33,7 @@ internal static class RequestCheck
         ArgumentNullException.ThrowIfNull(options);
         ArgumentOutOfRangeException.ThrowIfNegative(options.StartRevision);
         ValidKey(options.Range.Key, name);
+        Client.SavedPosition.Check(options.CursorStore, options.CursorName);
         if (options.Range.IsEmpty)
         {
             throw new ArgumentException($"The range {options.Range} is empty: its end must be above its key.", name);

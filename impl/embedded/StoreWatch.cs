@@ -46,10 +46,14 @@ internal sealed class StoreWatch : IStoreWatch
     public async IAsyncEnumerable<StoreWatchResponse> ReadResponsesAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        for (var needsSnapshot = _options.SnapshotFirst; ; needsSnapshot = true)
+        var cursor = StoreCursor.For(_engine, _options);
+        long? start = _options.SnapshotFirst ? null : _start;
+        start = cursor is null ? start : await cursor.ResumeAsync(start, cancellationToken);
+        for (; ; start = null)
         {
-            var snapshot = needsSnapshot ? await _engine.ReadAsync(ReadSnapshot, cancellationToken) : null;
-            using var stream = Open(snapshot is null ? _start : snapshot.Revision + 1);
+            var snapshot = start is null ? await _engine.ReadAsync(ReadSnapshot, cancellationToken) : null;
+            var next = snapshot?.Revision + 1 ?? start.GetValueOrDefault();
+            using var stream = Open(next);
             if (snapshot is not null)
             {
                 yield return new StoreWatchResponse(snapshot);
@@ -58,16 +62,26 @@ internal sealed class StoreWatch : IStoreWatch
                 snapshot = null;
             }
 
+            await (cursor?.SaveAsync(next, cancellationToken) ?? ValueTask.CompletedTask);
             WatchResponse response;
             do
             {
+                if (cursor is not null && (cancellationToken.IsCancellationRequested || _engine.IsClosed))
+                {
+                    await cursor.AdvanceAsync(stream);
+                }
+
                 if (!TryBorrow(stream, out response, cancellationToken))
                 {
-                    await stream.WaitToReadAsync(cancellationToken);
+                    await (cursor?.WaitToReadAsync(stream, cancellationToken)
+                        ?? stream.WaitToReadAsync(cancellationToken));
                 }
                 else if (response.Kind == WatchResponseKind.Events)
                 {
-                    yield return new StoreWatchResponse(Event.Detach(response.Events.Span));
+                    var events = new StoreWatchResponse(Event.Detach(response.Events.Span));
+                    next = events.Revision + 1;
+                    yield return events;
+                    await (cursor?.SaveAsync(next, cancellationToken) ?? ValueTask.CompletedTask);
                 }
             }
             while (response.Kind != WatchResponseKind.Canceled);

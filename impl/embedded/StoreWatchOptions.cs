@@ -1,3 +1,4 @@
+using Vigil.Client;
 using Vigil.Core;
 
 namespace Vigil.Embedded;
@@ -29,9 +30,29 @@ public sealed record StoreWatchOptions
     /// </summary>
     /// <remarks>
     /// If <see langword="true"/>, the watch delivers a <see cref="StoreWatchResponse.Snapshot"/> and continues. If
-    /// <see langword="false"/>, the watch throws <see cref="WatchCompactedException"/>.
+    /// <see langword="false"/>, the watch throws <see cref="WatchCompactedException"/>. The option also applies when
+    /// the store was reset (see <see cref="StoreResetException"/>).
     /// </remarks>
     public bool Resync { get; init; }
+
+    /// <summary>
+    /// Gets the object that saves the watch's position, so that the watch can resume after the process restarts. If the
+    /// value is <see langword="null"/>, the position is not saved.
+    /// </summary>
+    /// <remarks>
+    /// <para>
+    /// A saved position overrides <see cref="StartRevision"/> and <see cref="SnapshotFirst"/>. If the store no longer
+    /// has the history of that position, the watch reports a reset.
+    /// </para>
+    /// <para>
+    /// The watch saves its position when you request the next response. After a crash, it therefore delivers the
+    /// response that you were processing again. The position of a watch without events advances every 10 seconds.
+    /// </para>
+    /// </remarks>
+    public IWatchCursorStore? CursorStore { get; init; }
+
+    /// <inheritdoc cref="ClientWatchOptions.CursorName"/>
+    public string CursorName { get; init; } = "";
 
     /// <summary>Gets a value that indicates whether events include <see cref="Event.PrevKv"/>.</summary>
     public bool PrevKv { get; init; }

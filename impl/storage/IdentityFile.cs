@@ -38,13 +38,15 @@ internal static class IdentityFile
         }
 
         var version = BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(8));
-        if (version > Version)
+        var isIntact = BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(28)) == Checksum.Of(bytes.AsSpan(0, 28));
+
+        // Damage can change the version too. A newer format of the same length keeps the checksum in its place.
+        if (version > Version && (isIntact || file.Length != Bytes))
         {
             throw Refusals.Newer(disk, version, Version);
         }
 
-        if (file.Length != Bytes
-            || BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(28)) != Checksum.Of(bytes.AsSpan(0, 28)))
+        if (file.Length != Bytes || !isIntact)
         {
             throw Refusals.Damaged(disk, FileNames.Identity, 0, "its checksum is wrong");
         }

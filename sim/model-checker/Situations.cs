@@ -69,4 +69,10 @@ internal enum Situations
 
     /// <summary>A Raft node confirms a linearizable read.</summary>
     ConfirmedRead = 1 << 20,
+
+    /// <summary>A consumer is told that the store has lost its position.</summary>
+    LostHistory = 1 << 21,
+
+    /// <summary>A watch continues in a store that was replaced, but has kept its position.</summary>
+    KeptHistory = 1 << 22,
 }

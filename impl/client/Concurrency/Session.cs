@@ -180,7 +180,7 @@ public sealed class Session : IAsyncDisposable
     {
         lock (_gate)
         {
-            _store = _store.Reached(revision);
+            _store = _store with { Revision = Math.Max(_store.Revision, revision) };
         }
     }
 
@@ -263,8 +263,8 @@ public sealed class Session : IAsyncDisposable
         }
 
         // The probe is only needed after a commit, which has shown that the user may read the journal.
-        var probe = StoreMark.Probe(StrictUtf8.Encode($"{_options.JournalPrefix}{LeaseId:x}"));
-        await store.VerifyAsync(renewal, () => Client.RetryForever.GetAsync(probe, cancellationToken));
+        var key = StrictUtf8.Encode($"{_options.JournalPrefix}{LeaseId:x}");
+        await store.VerifyAsync(renewal, key, probe => Client.RetryForever.GetAsync(probe, cancellationToken));
     }
 
     private async Task EndAsync()

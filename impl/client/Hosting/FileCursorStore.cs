@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using Vigil.Seams;
 using Vigil.Seams.Hosting;
@@ -15,7 +14,10 @@ namespace Vigil.Client.Hosting;
 /// </remarks>
 public sealed class FileCursorStore : IWatchCursorStore
 {
-    private const string Header = "vigil watch cursor 1";
+    private const string Header = "vigil watch cursor 2";
+
+    /// <summary>The header of the format whose position is only a revision.</summary>
+    private const string FirstHeader = "vigil watch cursor 1";
 
     private readonly string _directory;
 
@@ -30,7 +32,7 @@ public sealed class FileCursorStore : IWatchCursorStore
     }
 
     /// <inheritdoc/>
-    public ValueTask<long?> LoadAsync(string name, CancellationToken cancellationToken)
+    public ValueTask<WatchPosition?> LoadAsync(string name, CancellationToken cancellationToken)
     {
         using (CallerContext.Leave())
         {
@@ -39,15 +41,16 @@ public sealed class FileCursorStore : IWatchCursorStore
     }
 
     /// <inheritdoc/>
-    public ValueTask SaveAsync(string name, long nextRevision, CancellationToken cancellationToken)
+    public ValueTask SaveAsync(string name, WatchPosition position, CancellationToken cancellationToken)
     {
+        ArgumentNullException.ThrowIfNull(position);
         using (CallerContext.Leave())
         {
-            return WriteAsync(name, nextRevision, cancellationToken);
+            return WriteAsync(name, position, cancellationToken);
         }
     }
 
-    private async ValueTask<long?> ReadAsync(string name, CancellationToken cancellationToken)
+    private async ValueTask<WatchPosition?> ReadAsync(string name, CancellationToken cancellationToken)
     {
         var path = PathOf(name);
         if (!File.Exists(path))
@@ -56,18 +59,17 @@ public sealed class FileCursorStore : IWatchCursorStore
         }
 
         var lines = await File.ReadAllLinesAsync(path, cancellationToken);
-        return lines is [Header, var revision]
-            && long.TryParse(revision, NumberStyles.None, CultureInfo.InvariantCulture, out var position)
+        return lines is [Header or FirstHeader, var text] && WatchPosition.TryParse(text, out var position)
             ? position
             : throw new InvalidDataException(
-                $"{path} is not a watch cursor file: it should have the line '{Header}' and a revision. Restore the"
+                $"{path} is not a watch cursor file: it should have the line '{Header}' and a position. Restore the"
                 + " file, or delete it to start from the position in the watch options.");
     }
 
-    private async ValueTask WriteAsync(string name, long nextRevision, CancellationToken cancellationToken)
+    private async ValueTask WriteAsync(string name, WatchPosition position, CancellationToken cancellationToken)
     {
         var path = PathOf(name);
-        var text = string.Create(CultureInfo.InvariantCulture, $"{Header}\n{nextRevision}\n");
+        var text = $"{Header}\n{position}\n";
         await using var file = new FileStream($"{path}.part", FileMode.Create, FileAccess.Write, FileShare.None);
         await file.WriteAsync(Encoding.ASCII.GetBytes(text), cancellationToken);
         Durable.Publish(file, path);

@@ -24,10 +24,12 @@ internal sealed class MergedWatcher(
     private SharedWatch? _shared;
     private Subscription? _subscription;
     private IWatchSource? _own;
-    private StoreMark _store = options.Origin;
 
     /// <inheritdoc/>
     public long Next { get; private set; } = startRevision;
+
+    /// <inheritdoc/>
+    public StoreMark Store { get; private set; } = options.Origin;
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<WatchResponse> ReadAllAsync(
@@ -40,7 +42,7 @@ internal sealed class MergedWatcher(
 
         while (!cancellationToken.IsCancellationRequested)
         {
-            if ((TakeJoined() ?? hub.JoinOrBegin(options with { Origin = _store }, Next)) is { } joined)
+            if ((TakeJoined() ?? hub.JoinOrBegin(options with { Origin = Store }, Next)) is { } joined)
             {
                 Join(joined.Watch, joined.Subscription);
                 await foreach (var response in ReadSharedAsync(joined.Watch, joined.Subscription, cancellationToken))
@@ -71,12 +73,13 @@ internal sealed class MergedWatcher(
         if (Next == 0 && options.Start?.Take() is { } start)
         {
             // A later call has overtaken the read.
-            _store = await StoreMark.Of(start).VerifyAsync(
-                present, () => readAnyway(StoreMark.Probe(options.Range.Key), cancellationToken));
+            await StoreMark.Of(start).VerifyAsync(
+                present, options.Range.Key, probe => readAnyway(probe, cancellationToken));
             present = start;
         }
 
         Next = Next == 0 ? present.Revision + 1 : Next;
+        Store = Store.ContinuedIn(present, Next);
         return options.CreatedNotify ? new WatchResponse { Header = present, Created = true } : null;
     }
 
@@ -85,10 +88,9 @@ internal sealed class MergedWatcher(
         Func<RangeRequest, CancellationToken, Task<RangeResponse>> probe, CancellationToken cancellationToken)
     {
         options.Health?.Interrupted(cause: null);
-        var present = await probe(StoreMark.Probe(options.Range.Key), cancellationToken);
-        _store = _store.Verify(present.Header);
+        var present = await Store.VerifyAsync(options.Range.Key, request => probe(request, cancellationToken));
         options.Health?.Connected();
-        return present.Header;
+        return present;
     }
 
     private async IAsyncEnumerable<WatchResponse> ReadSharedAsync(
@@ -101,7 +103,7 @@ internal sealed class MergedWatcher(
             if (_own is not null)
             {
                 // While the consumer was catching up, the store may have been reset and this shared watch started.
-                await VerifyStoreAsync(readAnyway, cancellationToken);
+                Store = Store.ContinuedIn(await VerifyStoreAsync(readAnyway, cancellationToken), Next);
             }
 
             _progress.SetTarget(request =>
@@ -114,8 +116,12 @@ internal sealed class MergedWatcher(
                 var (response, _, isOver) = hub.Take(subscription);
                 if (isOver)
                 {
-                    _store = _store.Reached(subscription.StoreRevision);
-                    Next = Math.Max(Next, subscription.Next);
+                    if (subscription is { Header: { } header } && subscription.Next > Next)
+                    {
+                        // The filters have removed the last events.
+                        (Next, Store) = (subscription.Next, Store.At(subscription.Next - 1, header));
+                    }
+
                     yield break;
                 }
 
@@ -129,7 +135,7 @@ internal sealed class MergedWatcher(
                     continue;
                 }
 
-                Next = After(response);
+                (Next, Store) = (After(response), Store.After(response));
                 _progress.Answer(response);
                 yield return response;
             }
@@ -146,7 +152,7 @@ internal sealed class MergedWatcher(
     private async IAsyncEnumerable<WatchResponse> ReadOwnAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var own = open(options with { CreatedNotify = true, Origin = _store }, Next);
+        var own = open(options with { CreatedNotify = true, Origin = Store }, Next);
         _own = own;
         _progress.SetTarget(request =>
         {
@@ -155,7 +161,7 @@ internal sealed class MergedWatcher(
         });
         await foreach (var response in own.ReadAllAsync(cancellationToken))
         {
-            _store = _store.Reached(response.Header.Revision);
+            Store = own.Store;
             if (!response.Created)
             {
                 Next = own.Next;

@@ -18,8 +18,8 @@ internal sealed class Subscription(ClientWatchOptions wanted, long from, VigilCl
     /// <summary>The first revision that was not buffered; everything requested below it was.</summary>
     public long Next { get; private set; } = from;
 
-    /// <summary>The highest revision that the store has reported, even in responses that were filtered out.</summary>
-    public long StoreRevision { get; private set; }
+    /// <summary>The header of the response that has last advanced <see cref="Next"/>; null if none has.</summary>
+    public ResponseHeader? Header { get; private set; }
 
     /// <summary>See <see cref="ClientWatchOptions.Health"/>.</summary>
     public IWatchHealth? Health => wanted.Health;
@@ -39,7 +39,6 @@ internal sealed class Subscription(ClientWatchOptions wanted, long from, VigilCl
     /// <returns>True if the reader must be woken.</returns>
     public bool Offer(WatchResponse response)
     {
-        StoreRevision = Math.Max(StoreRevision, response.Header.Revision);
         if (response.Created)
         {
             return false;
@@ -59,6 +58,7 @@ internal sealed class Subscription(ClientWatchOptions wanted, long from, VigilCl
             return false;
         }
 
+        Header = last >= _first ? response.Header : Header;
         _first = Math.Max(_first, last + 1);
         Next = _first;
         return mine.Events.Count > 0;
@@ -84,7 +84,7 @@ internal sealed class Subscription(ClientWatchOptions wanted, long from, VigilCl
             return false;
         }
 
-        Next = response.Header.Revision + 1;
+        (Next, Header) = (response.Header.Revision + 1, response.Header);
         Requests.RemoveAll(request => request.IsAnsweredBy(response.Header.Revision));
         return _buffer.TryAdd(new WatchResponse { Header = response.Header, WatchId = response.WatchId });
     }

@@ -121,6 +121,10 @@ internal sealed class WatchRegistry(StoreLock storeLock, MvccStore mvcc, StoreOp
         storeLock.Signal(stream);
     }
 
+    /// <inheritdoc cref="WatchStream.IdleRevision"/>
+    public long FindIdleRevision(WatchStream stream) =>
+        stream.IsClosed ? stream.ClosedAt : stream.IsIdle && !stream.HasWork ? mvcc.CurrentRevision : 0;
+
     /// <returns>The reader that waited, which the caller must wake outside the lock; null if there is none.</returns>
     public WaitingReader? Close(WatchStream stream)
     {
@@ -129,6 +133,7 @@ internal sealed class WatchRegistry(StoreLock storeLock, MvccStore mvcc, StoreOp
             return null;
         }
 
+        stream.ClosedAt = FindIdleRevision(stream);
         stream.IsClosed = true;
         foreach (var watcher in stream.Watchers.Values)
         {

@@ -164,6 +164,20 @@ public sealed class WatchStream : IDisposable
         }
     }
 
+    /// <summary>
+    /// The store's revision, now or when the stream was closed, if the reader had read everything by then; otherwise 0.
+    /// </summary>
+    internal long IdleRevision
+    {
+        get
+        {
+            using (_lock.Enter())
+            {
+                return _registry.FindIdleRevision(this);
+            }
+        }
+    }
+
     /// <summary>Whether the unread responses exceed a number, or take memory that the watches don't have.</summary>
     internal bool IsOverrun(int maxUnread)
     {
@@ -338,6 +352,9 @@ public sealed class WatchStream : IDisposable
 
     /// <summary>The ID of the next watcher, unless it specifies its own or this one is in use.</summary>
     internal long NextWatchId { get; set; }
+
+    /// <summary>The <see cref="IdleRevision"/> of a closed stream.</summary>
+    internal long ClosedAt { get; set; }
 
     internal bool IsClosed
     {

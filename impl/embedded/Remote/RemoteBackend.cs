@@ -35,8 +35,8 @@ internal sealed class RemoteBackend(RemoteConnection connection) : IStoreBackend
             async token =>
             {
                 ThrowIfAny(TxnCheck.Range(request));
-                var response = await _keysOnly.GetAsync(request.ToRequest(), token);
-                Revisions.Observe(response.Header);
+                var response = await Revisions.ObserveAsync(
+                    () => _keysOnly.GetAsync(request.ToRequest(), token), static response => response.Header);
                 return response.ToResult();
             },
             cancellationToken);
@@ -48,8 +48,8 @@ internal sealed class RemoteBackend(RemoteConnection connection) : IStoreBackend
         connection.CallAsync(
             async token =>
             {
-                var response = await Client.PutAsync(request.ToRequest(), token);
-                Revisions.Observe(response.Header);
+                var response = await Revisions.ObserveAsync(
+                    () => Client.PutAsync(request.ToRequest(), token), static response => response.Header);
                 return response.ToResult();
             },
             cancellationToken);
@@ -58,8 +58,8 @@ internal sealed class RemoteBackend(RemoteConnection connection) : IStoreBackend
         connection.CallAsync(
             async token =>
             {
-                var response = await Client.DeleteAsync(request.ToRequest(), token);
-                Revisions.Observe(response.Header);
+                var response = await Revisions.ObserveAsync(
+                    () => Client.DeleteAsync(request.ToRequest(), token), static response => response.Header);
                 return response.ToResult();
             },
             cancellationToken);
@@ -69,8 +69,8 @@ internal sealed class RemoteBackend(RemoteConnection connection) : IStoreBackend
             async token =>
             {
                 ThrowIfAny(TxnCheck.Shape(request, maxOps: int.MaxValue));
-                var response = await _keysOnly.TxnAsync(request.ToRequest(), token);
-                Revisions.Observe(response.Header);
+                var response = await Revisions.ObserveAsync(
+                    () => _keysOnly.TxnAsync(request.ToRequest(), token), static response => response.Header);
                 return response.ToResult();
             },
             cancellationToken);
@@ -96,12 +96,12 @@ internal sealed class RemoteBackend(RemoteConnection connection) : IStoreBackend
         return new RemoteWatch(connection, options);
     }
 
-    public Task<long> ReadCompactRevisionAsync(Bytes key, CancellationToken cancellationToken) =>
-        connection.CallAsync(new RemoteHistory(this, key).ReadCompactRevisionAsync, cancellationToken);
+    public Task<long> ReadOldestRevisionAsync(Bytes key, CancellationToken cancellationToken) =>
+        connection.CallAsync(new RemoteHistory(this, connection, key).ReadOldestRevisionAsync, cancellationToken);
 
     public IAsyncEnumerable<Event> ReadChangesAsync(
         Bytes key, long first, long last, CancellationToken cancellationToken) =>
-        new RemoteHistory(this, key).ReadChangesAsync(first, last, cancellationToken);
+        new RemoteHistory(this, connection, key).ReadChangesAsync(first, last, cancellationToken);
 
     public Task<LeaseInfo> GrantLeaseAsync(long seconds, CancellationToken cancellationToken) =>
         connection.CallAsync(

@@ -1,21 +1,29 @@
 using System.Runtime.CompilerServices;
+using Vigil.Client;
 using Vigil.Core;
+using Vigil.Replica;
 
 namespace Vigil.Embedded.Remote;
 
 /// <summary>Reads the history of a key with etcd's API, which has no request for that.</summary>
 /// <remarks>
-/// Reads determine where the history ends. A progress notification can't, because etcd before 3.4.25 and 3.5.8 sends
-/// the notification ahead of earlier events.
+/// On etcd, reads determine where the history begins and ends. A progress notification can't, because etcd before
+/// 3.4.25 and 3.5.8 sends the notification ahead of earlier events. On Vigil, such reads would fail at skipped
+/// revisions, so the server reports both.
 /// </remarks>
-internal sealed class RemoteHistory(RemoteBackend backend, Bytes key)
+internal sealed class RemoteHistory(RemoteBackend backend, RemoteConnection connection, Bytes key)
 {
     /// <summary>The default of <c>--max-txn-ops</c>.</summary>
     private const int ReadsPerTransaction = 128;
 
-    /// <summary>Finds the oldest readable revision by bisection. Returns 1 if nothing was compacted.</summary>
-    public async Task<long> ReadCompactRevisionAsync(CancellationToken cancellationToken)
+    /// <summary>Finds the oldest readable revision, on etcd by bisection. It is 1 if nothing was compacted.</summary>
+    public async Task<long> ReadOldestRevisionAsync(CancellationToken cancellationToken)
     {
+        if (await AskOldestRevisionAsync(cancellationToken) is > 0 and var oldest)
+        {
+            return oldest;
+        }
+
         if (await IsReadableAsync(1, cancellationToken))
         {
             return 1;
@@ -32,19 +40,30 @@ internal sealed class RemoteHistory(RemoteBackend backend, Bytes key)
         return readable;
     }
 
-    public async IAsyncEnumerable<Event> ReadChangesAsync(
+    public IAsyncEnumerable<Event> ReadChangesAsync(long first, long last, CancellationToken cancellationToken) =>
+        connection.StreamAsync(token => FollowAsync(first, last, token), cancellationToken);
+
+    private async IAsyncEnumerable<Event> FollowAsync(
         long first, long last, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var lastChange = await FindLastChangeAsync(first - 1, last, cancellationToken);
+        var isVigil = await AskOldestRevisionAsync(cancellationToken) > 0;
+        var lastChange = isVigil ? last : await FindLastChangeAsync(first - 1, last, cancellationToken);
         if (lastChange < first)
         {
             yield break;
         }
 
         // The watch starts one revision early, so that it fails instead of omitting a delete that was just compacted.
-        var watch = backend.Watch(new() { Range = key, StartRevision = first - 1 }, nameof(key));
-        await foreach (var response in watch.ReadResponsesAsync(cancellationToken))
+        var watch = connection.Client.Watch(new() { Key = key.ToWire(), StartRevision = first - 1 }, cancellationToken);
+        await (isVigil ? watch.RequestProgressAsync() : Task.CompletedTask);
+        await foreach (var received in watch)
         {
+            if (received.IsProgressNotify)
+            {
+                yield break;
+            }
+
+            var response = received.ToResult();
             var changes = response.Events.SkipWhile(change => change.Kv.ModRevision < first);
             foreach (var change in changes.TakeWhile(change => change.Kv.ModRevision <= lastChange))
             {
@@ -56,6 +75,14 @@ internal sealed class RemoteHistory(RemoteBackend backend, Bytes key)
                 yield break;
             }
         }
+    }
+
+    /// <returns>0 if the server doesn't report that revision.</returns>
+    private async Task<long> AskOldestRevisionAsync(CancellationToken cancellationToken)
+    {
+        var probe = StoreMark.Probe(key.ToWire());
+        probe.SeenRevision = 1;
+        return (await connection.Client.GetAsync(probe, cancellationToken)).OldestRevision;
     }
 
     /// <returns>The revision of the last put or delete; 0 if the key did not exist at any of the revisions.</returns>

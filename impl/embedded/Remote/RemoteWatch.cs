@@ -47,6 +47,8 @@ internal sealed class RemoteWatch : IStoreWatch
             Origin = start is null ? default : StoreMark.Of(start),
             SnapshotFirst = _options.SnapshotFirst,
             Resync = _options.Resync,
+            CursorStore = _options.CursorStore,
+            CursorName = _options.CursorName,
             PrevKv = _options.PrevKv,
             NoPut = _options.NoPut,
             NoDelete = _options.NoDelete,
@@ -71,9 +73,14 @@ internal sealed class RemoteWatch : IStoreWatch
         {
             return await responses.MoveNextAsync();
         }
+        catch (StoreResetException e)
+        {
+            _connection.Revisions.Reset(e.Response.Header);
+            throw;
+        }
         catch (WatchCompactedException e)
         {
-            _connection.Revisions.Observe(e.Response.Header, e is StoreResetException ? 0 : e.CompactRevision);
+            _connection.Revisions.Observe(e.Response.Header, e.CompactRevision);
             throw _options.CompactedAt(e.CompactRevision, e);
         }
     }

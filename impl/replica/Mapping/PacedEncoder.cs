@@ -69,7 +69,7 @@ internal static class PacedEncoder
 
         if (range is not null)
         {
-            new RangeResponse { More = range.More, Count = range.Count }.WriteTo(output);
+            new RangeResponse(range) { Header = null }.WriteTo(output);
         }
 
         foreach (var (field, child) in children)

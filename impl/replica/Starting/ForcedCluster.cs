@@ -59,7 +59,7 @@ internal sealed class ForcedCluster
     /// <summary>Checks that the others are lost or know less, and writes their removal to the log.</summary>
     /// <param name="storage">The member's log.</param>
     /// <param name="peers">Asks the other members.</param>
-    /// <param name="skip">See <see cref="ProposeSkip"/>; null if the log is known to have every committed entry.</param>
+    /// <param name="skip">See <see cref="ProposeSkip"/>; null if the log has every committed entry.</param>
     /// <param name="cancellationToken">Stops waiting for the other members.</param>
     /// <returns>What the log has then.</returns>
     /// <exception cref="StartException">See <see cref="CheckAsync"/>.</exception>

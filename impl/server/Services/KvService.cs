@@ -40,9 +40,13 @@ internal sealed class KvService : KV.KVBase
         var memory = CreateMemory(context);
         var range = (await ReadAsync(op, () => _store.Range(op, memory), memory, context)).ValueOrThrow();
         var response = range.ToWire(_member.Header(range.Revision));
-        if (request.Seen is { } seen && _store.Contains(seen.Epoch, seen.Revision) is { } containsSeen)
+        if (request.SeenRevision > 0)
         {
-            response.ContainsSeen = containsSeen;
+            response.OldestRevision = _store.OldestRevision;
+            if (_store.Contains(request.SeenEpoch, request.SeenRevision) is { } containsSeen)
+            {
+                response.ContainsSeen = containsSeen;
+            }
         }
 
         return response;

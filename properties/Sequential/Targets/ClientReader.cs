@@ -91,7 +91,7 @@ internal sealed class ClientReader(
     /// <summary>A position advances without its reader, but only over revisions that have nothing to deliver.</summary>
     private async Task<long> LoadPositionAsync(long processed)
     {
-        var saved = await _options.CursorStore!.LoadAsync(_options.CursorName, CancellationToken.None) ?? 0;
+        var saved = (await _options.CursorStore!.LoadAsync(_options.CursorName, default))?.NextRevision ?? 0;
         var skips = _checker.Watch.From(processed).Undelivered(model).Any(change => change.Revision < saved);
         return saved > processed && saved <= model.State.Revision + 1 && !skips ? saved : processed;
     }

@@ -40,7 +40,7 @@ public sealed class ClientWatchTests
 
     [Simulated(Executions = 20)]
     public Task Watch_positions_are_linearizable() => Concurrently.Test(() => new MemoryCursorStore())
-        .Operation(Keys, Revisions, (cursors, name, revision) => cursors.SaveAsync(name, revision, default))
+        .Operation(Keys, Revisions, (cursors, name, next) => cursors.SaveAsync(name, new(next), default))
         .Operation(Keys, (cursors, name) => cursors.LoadAsync(name, default))
         .CheckAsync();
 

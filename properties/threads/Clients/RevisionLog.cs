@@ -54,6 +54,8 @@ internal sealed class RevisionLog
 
         public long Next => Volatile.Read(ref _next);
 
+        public StoreMark Store => options.Origin;
+
         private bool HasFailed =>
             options.Health is SharedWatch && Volatile.Read(ref log._failures) > _failuresBefore;
 

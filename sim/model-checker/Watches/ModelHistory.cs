@@ -11,6 +11,7 @@ internal sealed class ModelHistory : IInterned
     private static readonly int KindCount = Enum.GetValues<WriteKind>().Length;
 
     private readonly ModelHistory?[] _successors = new ModelHistory?[KindCount];
+    private readonly Dictionary<int, ModelHistory> _skips = [];
 
     /// <inheritdoc/>
     public long Number { get; private init; }
@@ -24,10 +25,31 @@ internal sealed class ModelHistory : IInterned
     /// <summary>The revision of the last write; 1 before the first write.</summary>
     public int Revision => (int)State.Revision;
 
+    /// <summary>This history and the shorter ones that it continues.</summary>
+    public IEnumerable<ModelHistory> Lineage => Previous?.Lineage.Prepend(this) ?? [this];
+
+    private ModelHistory? Previous { get; init; }
+
     private State State { get; init; } = State.Initial;
 
     /// <summary>Returns the history after a write. The result is this history if the write changes nothing.</summary>
     public ModelHistory After(WriteKind kind) => _successors[(int)kind] ??= Extend(kind);
+
+    /// <summary>Returns the history after a skip to a revision below 64. The revisions have no changes.</summary>
+    public ModelHistory SkipTo(int revision)
+    {
+        // The model has no skips, so it writes a key that no watch covers.
+        var filler = new PutRequest(Blob.Utf8("0"), Blob.Utf8(""));
+        var skipped = Enumerable.Range(0, revision - Revision).ToList();
+        return _skips.GetValueOrDefault(revision) ?? (_skips[revision] = new ModelHistory
+        {
+            Number = NumberAfter(KindCount + revision),
+            Previous = this,
+            State = skipped.Aggregate(State, (state, _) => state.Step(filler).Next),
+            Changes = [.. Changes, .. skipped.Select(static _ => Array.Empty<Change>())],
+            Writes = Writes,
+        });
+    }
 
     /// <summary>Makes a write in a real store that has this history, and returns the new history.</summary>
     public ModelHistory Write(WriteKind kind, Core.WatchableStore store)
@@ -58,13 +80,16 @@ internal sealed class ModelHistory : IInterned
         _ => ModelMapping.ToApi((TxnRequest)request).ToOp(),
     };
 
+    private long NumberAfter(int step) => checked((Number * (KindCount + 64)) + step + 1);
+
     private ModelHistory Extend(WriteKind kind)
     {
         var request = RequestOf(kind);
         var step = State.Step(request);
         return step.Changes.Count == 0 ? this : new ModelHistory
         {
-            Number = (Number * KindCount) + (int)kind + 1,
+            Number = NumberAfter((int)kind),
+            Previous = this,
             State = step.Next,
             Changes = [.. Changes, step.Changes],
             Writes = [.. Writes, (kind, new Core.WriteCommand(ToOp(request)))],

@@ -42,6 +42,38 @@ internal sealed class ModeledStore
         Model.Compact(revision);
     }
 
+    /// <summary>Skips to a revision, as after a restore.</summary>
+    public void Skip(long epoch, int first)
+    {
+        Real.BeginEpoch(epoch, first);
+        Model.History = Model.History.SkipTo(first);
+    }
+
+    /// <summary>Creates a store that has the writes and the epochs up to a revision, and no compaction.</summary>
+    public ModeledStore CopyAt(int revision)
+    {
+        var steps = Model.History.Lineage.Reverse().TakeWhile(step => step.Revision <= revision).ToList();
+        var copy = new ModeledStore(Real.Options, steps[0]);
+        foreach (var step in steps.Skip(1))
+        {
+            var epoch = Real.Timeline.Epochs.FirstOrDefault(epoch => epoch.First == step.Revision);
+            if (epoch.Skips)
+            {
+                copy.Skip(epoch.Id, step.Revision);
+                continue;
+            }
+
+            if (epoch != default)
+            {
+                copy.Real.BeginEpoch(epoch.Id);
+            }
+
+            copy.Write(step.Writes[^1].Kind);
+        }
+
+        return copy;
+    }
+
     /// <summary>Replaces the content with a snapshot from a member that is ahead.</summary>
     public void Install(ModelHistory history, int compacted)
     {

@@ -212,6 +212,21 @@ internal static class WatchScopes
             Breaks = 1,
             ProgressRequests = 1,
         },
+        new("watch-reset", Events | Reconnect | LostHistory | KeptHistory)
+        {
+            Starts = [0],
+            Writes = 2,
+            Resets = 2,
+        },
+        new("watch-reset-cursor", Events | Crash | LostHistory | KeptHistory)
+        {
+            Resync = true,
+            Starts = [0],
+            Writes = 2,
+            WriteKinds = [PutA, PutB],
+            Crashes = 1,
+            Resets = 1,
+        },
         Failover,
         new("watch-merged", Events | SharedWatch | SlowConsumer)
         {

@@ -50,7 +50,7 @@ internal sealed class WatchUser(
         {
             do
             {
-                var saved = await _positions.LoadAsync("user", CancellationToken.None);
+                var saved = (await _positions.LoadAsync("user", CancellationToken.None))?.NextRevision;
                 cursor.Begin(saved, servers.History.Revision);
                 var resumed = saved is { } from ? _checker?.ResumeFrom(from) : null;
                 _checker = new LibraryWatchChecker(resumed ?? request, servers.History.Model, startsNow: false);

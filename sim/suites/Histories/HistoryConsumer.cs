@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using Vigil.Client;
+using Vigil.Core;
+using Vigil.Embedded;
 using Vigil.Sim.Engine;
 using Vigil.Sim.Testing;
 
@@ -11,7 +13,7 @@ internal enum FollowerKind
     /// <summary>An unmodified etcd client, or a program that saves only a revision.</summary>
     BareRevision,
 
-    /// <summary>A watch of <see cref="Embedded.VigilStore"/> with a saved position.</summary>
+    /// <summary>A watch of <see cref="VigilStore"/> with a saved position.</summary>
     StoreWatch,
 
     /// <summary>A watch of <see cref="VigilClient"/> with a saved position.</summary>
@@ -22,7 +24,7 @@ internal enum FollowerKind
 internal sealed class HistoryConsumer(SimWorld world, string name, FollowerKind kind) : IWatchCursorStore
 {
     private View? _view;
-    private (long Position, View? View)? _saved;
+    private (WatchPosition Position, View? View)? _saved;
     private (SimProcess Process, CancellationTokenSource Stop, Task Task)? _running;
 
     public FollowerKind Kind => kind;
@@ -48,7 +50,13 @@ internal sealed class HistoryConsumer(SimWorld world, string name, FollowerKind 
     /// <summary>The revision of its last event or snapshot; null if it needs a snapshot.</summary>
     public long? Revision => _view is { Events: [.., var last] } ? last.Revision : _view?.Revision;
 
-    public bool IsRunning => _running is { Process.IsAlive: true };
+    /// <summary>Whether it may be making a call that fails if no server can be reached.</summary>
+    public bool MayFailInOutage => kind == FollowerKind.BareRevision || Revision is null || IsConnecting;
+
+    /// <summary>Whether it is connecting a store to the servers.</summary>
+    public bool IsConnecting { get; set; }
+
+    public bool IsRunning => _running is { Process.IsAlive: true, Task.IsCompleted: false };
 
     /// <summary>Starts to follow, from what was saved.</summary>
     public void Start(IHistoryHost host)
@@ -85,6 +93,31 @@ internal sealed class HistoryConsumer(SimWorld world, string name, FollowerKind 
         _view = new View(revision, [.. contents], []);
     }
 
+    /// <summary>Follows the watched keys with a watch of a store, until an error or the cancellation.</summary>
+    public async Task FollowStoreAsync(VigilStore store, TimeProvider time, CancellationToken stop)
+    {
+        var options = StoreWatchOptions.For(KeyRange.Prefix(HistoryPoint.Watched)) with { Resync = Resyncs };
+        options = kind == FollowerKind.BareRevision
+            ? options with { SnapshotFirst = Revision is null, StartRevision = Revision + 1 ?? 0 }
+            : options with { SnapshotFirst = true, CursorStore = this, CursorName = "position" };
+        await foreach (var response in store.WatchAsync(options, stop))
+        {
+            if (response.Snapshot is { } snapshot)
+            {
+                var contents = snapshot.Kvs.Select(static kv => KeyValuePair.Create($"{kv.Key}", $"{kv.Value}"));
+                OnSnapshot(snapshot.Revision, contents);
+            }
+
+            foreach (var change in response.Events)
+            {
+                var value = change.Type == EventType.Put ? $"{change.Kv.Value}" : null;
+                OnEvent(new KeyChange(change.Kv.ModRevision, $"{change.Kv.Key}", value));
+            }
+
+            await ProcessAsync(time, stop);
+        }
+    }
+
     public void OnEvent(KeyChange change)
     {
         var view = _view ?? throw new InvalidOperationException($"{this} gets an event before its snapshot.");
@@ -114,11 +147,12 @@ internal sealed class HistoryConsumer(SimWorld world, string name, FollowerKind 
             : $"{this} has the events [{string.Join(", ", view.Events)}] instead of [{string.Join(", ", changes)}]";
     }
 
-    public ValueTask<long?> LoadAsync(string name, CancellationToken cancellationToken) => new(_saved?.Position);
+    public ValueTask<WatchPosition?> LoadAsync(string name, CancellationToken cancellationToken) =>
+        new(_saved?.Position);
 
-    public ValueTask SaveAsync(string name, long position, CancellationToken cancellationToken)
+    public ValueTask SaveAsync(string name, WatchPosition position, CancellationToken cancellationToken)
     {
-        _saved = (position, _view);
+        _saved = (WatchPosition.Parse(position.ToString()), _view);
         return ValueTask.CompletedTask;
     }
 
@@ -137,7 +171,8 @@ internal sealed class HistoryConsumer(SimWorld world, string name, FollowerKind 
                 OnTold($"gets the error '{error.Message}'");
                 Forget();
             }
-            catch (OperationCanceledException) when (stop.IsCancellationRequested)
+            catch (Exception e) when (
+                e is OperationCanceledException ? stop.IsCancellationRequested : host.HasClosed(e))
             {
                 return;
             }

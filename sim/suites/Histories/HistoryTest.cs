@@ -53,8 +53,9 @@ internal sealed class HistoryTest(SimWorld world, WorkloadRandom random, IHistor
     private static Task RunAsync(SimWorld world, int compactionPercent)
     {
         var random = new WorkloadRandom(world.Scheduler.Choices);
-        var members = random.OneOf("members", [1, 3]);
-        IHistoryHost host = new ServerHistories(world, random, members);
+        var members = random.OneOf("members", [1, 3, 0]);
+        IHistoryHost host =
+            members == 0 ? new EmbeddedHistories(world, random) : new ServerHistories(world, random, members);
         return new HistoryTest(world, random, host, compactionPercent).RunRoundsAsync();
     }
 
@@ -92,6 +93,7 @@ internal sealed class HistoryTest(SimWorld world, WorkloadRandom random, IHistor
             await WriteAsync();
             await CompactAsync();
             await host.CallAsync(CheckReadsAsync);
+            await host.CallAsync(CheckKeyHistoryAsync);
             host.Disconnect(false);
             StartConsumers(percent: 80);
             await CheckConsumersAsync(wasReplaced);
@@ -229,6 +231,22 @@ internal sealed class HistoryTest(SimWorld world, WorkloadRandom random, IHistor
                 await CheckRejectedAsync(store, replacement.Point.Revision + 1);
             }
         });
+    }
+
+    /// <summary>The history of a key has its retained changes, including those before a restore.</summary>
+    private async Task CheckKeyHistoryAsync(VigilStore store)
+    {
+        const string Key = $"{HistoryPoint.Watched}a";
+        var oldest = _present.Points.Last(point => point.Revision >= _compacted).Revision;
+        var changes = _present.ChangesAfter(0).Where(static change => change.Key == Key).ToList();
+        var expected = changes.Where(change => change.Revision <= oldest).TakeLast(1)
+            .Where(static change => change.Value is not null)
+            .Concat(changes.Where(change => change.Revision > oldest)).Select(static change => change.Revision);
+        var read = await store.GetHistoryAsync(Key).Select(static change => change.Kv.ModRevision).ToListAsync();
+        if (!read.SequenceEqual(expected))
+        {
+            world.Fail(PresentHistory, $"The history of {Key} has the revisions [{string.Join(", ", read)}].");
+        }
     }
 
     /// <summary>Every retained revision of the present history can be read, including those of a backup.</summary>

@@ -21,6 +21,9 @@ internal interface IHistoryHost
     /// <summary>Follows the watched keys until the token is canceled.</summary>
     Task FollowAsync(HistoryConsumer consumer, CancellationToken stop);
 
+    /// <summary>Whether an exception only tells a consumer that the store in its process was disposed.</summary>
+    bool HasClosed(Exception failure);
+
     /// <summary>Keeps consumers from reaching the store, if they use a network.</summary>
     void Disconnect(bool isDisconnected);
 

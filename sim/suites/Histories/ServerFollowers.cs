@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Client;
+using Vigil.Embedded;
 using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.Suites;
@@ -23,10 +24,11 @@ internal sealed class ServerFollowers(SimProcess process, CallInvoker[] members,
             await (consumer.Kind switch
             {
                 FollowerKind.ClientWatch => FollowClientAsync(consumer, stop),
+                FollowerKind.StoreWatch => FollowStoreAsync(consumer, stop),
                 _ => FollowRawAsync(consumer, members[_attempts++ % members.Length], stop),
             });
         }
-        catch (RpcException) when (consumer.Kind == FollowerKind.BareRevision || consumer.Revision is null)
+        catch (Exception e) when (e is RpcException or IOException && consumer.MayFailInOutage)
         {
             // The first snapshot of a watch fails if no server can be reached.
             await Task.Delay(TimeSpan.FromSeconds(1), process.Clock, stop);
@@ -44,6 +46,14 @@ internal sealed class ServerFollowers(SimProcess process, CallInvoker[] members,
             var value = change.Type == Event.Types.EventType.Put ? change.Kv.Value.ToStringUtf8() : null;
             consumer.OnEvent(new KeyChange(change.Kv.ModRevision, change.Kv.Key.ToStringUtf8(), value));
         }
+    }
+
+    private async Task FollowStoreAsync(HistoryConsumer consumer, CancellationToken stop)
+    {
+        consumer.IsConnecting = true;
+        await using var store = await VigilStore.ConnectAsync(_client, stop);
+        consumer.IsConnecting = false;
+        await consumer.FollowStoreAsync(store, process.Clock, stop);
     }
 
     private async Task FollowClientAsync(HistoryConsumer consumer, CancellationToken stop)

@@ -42,7 +42,8 @@ internal sealed class ServerHistories : IHistoryHost
         _followers = new ServerFollowers(Process, Connect(Process, _living), random.Chance("merges", 40));
     }
 
-    public IReadOnlyList<FollowerKind> Kinds { get; } = [FollowerKind.ClientWatch, FollowerKind.BareRevision];
+    public IReadOnlyList<FollowerKind> Kinds { get; } =
+        [FollowerKind.ClientWatch, FollowerKind.BareRevision, FollowerKind.StoreWatch];
 
     public SimProcess Process { get; }
 
@@ -59,6 +60,8 @@ internal sealed class ServerHistories : IHistoryHost
     }
 
     public Task FollowAsync(HistoryConsumer consumer, CancellationToken stop) => _followers.FollowAsync(consumer, stop);
+
+    public bool HasClosed(Exception failure) => false;
 
     public void Disconnect(bool isDisconnected)
     {

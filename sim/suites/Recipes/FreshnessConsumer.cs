@@ -211,7 +211,7 @@ internal sealed class FreshnessConsumer(SimWorld world, ConsumerKind kind, Sessi
     {
         var positions = new MemoryCursorStore();
         var current = await session.Client.GetAsync(Key, token);
-        await positions.SaveAsync(_name, current.Header.Revision + 1, token);
+        await positions.SaveAsync(_name, new WatchPosition(current.Header.Revision + 1), token);
         await _changed.Task;
         await WatchAsync(ClientWatchOptions.For(Key) with { CursorStore = positions, CursorName = _name }, token);
     }

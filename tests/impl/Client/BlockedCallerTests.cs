@@ -53,8 +53,8 @@ public sealed class BlockedCallerTests
             var store = new FileCursorStore(folder.FullName);
             var posts = await Task.Run(() => Blocked.Run(() =>
             {
-                Blocked.Wait(store.SaveAsync("w", 7, CancellationToken.None).AsTask());
-                Assert.Equal(7, Blocked.Get(store.LoadAsync("w", CancellationToken.None).AsTask()));
+                Blocked.Wait(store.SaveAsync("w", new(7), CancellationToken.None).AsTask());
+                Assert.Equal(new(7), Blocked.Get(store.LoadAsync("w", CancellationToken.None).AsTask()));
             }));
             Assert.Equal(0, posts);
         }

@@ -18,10 +18,26 @@ public sealed class CursorStoreTests : IDisposable
     {
         var first = new FileCursorStore(_directory);
         Assert.Null(await first.LoadAsync(name, default));
-        await first.SaveAsync(name, 7, default);
-        await first.SaveAsync(name, long.MaxValue, default);
-        Assert.Equal(long.MaxValue, await new FileCursorStore(_directory).LoadAsync(name, default));
+        await first.SaveAsync(name, new(7), default);
+        await first.SaveAsync(name, new(long.MaxValue), default);
+        Assert.Equal(new(long.MaxValue), await new FileCursorStore(_directory).LoadAsync(name, default));
         Assert.Equal(_directory, Path.GetDirectoryName(Assert.Single(Directory.GetFiles(_directory))));
+    }
+
+    /// <summary>Users have stored these texts, so their meaning must not change.</summary>
+    [Theory]
+    [InlineData("21")]
+    [InlineData("21:cdf818194e3a8c32:20:5a3f00000000beef")]
+    [InlineData("21:cdf818194e3a8c32:25:0000000000000000:b3JkZXJzL_8:20:0badf00d")]
+    public async Task The_text_of_a_position_is_kept(string text)
+    {
+        var store = new FileCursorStore(_directory);
+        await store.SaveAsync("a", WatchPosition.Parse($" {text}\r\n"), default);
+
+        var lines = await File.ReadAllLinesAsync(Path.Combine(_directory, "a.cursor"));
+        Assert.Equal(["vigil watch cursor 2", text], lines);
+        Assert.Equal(WatchPosition.Parse(text), await store.LoadAsync("a", default));
+        Assert.Equal(21, WatchPosition.Parse(text).NextRevision);
     }
 
     [Fact]
@@ -29,10 +45,10 @@ public sealed class CursorStoreTests : IDisposable
     {
         foreach (var store in new IWatchCursorStore[] { new FileCursorStore(_directory), new MemoryCursorStore() })
         {
-            await store.SaveAsync("a", 3, default);
-            await store.SaveAsync("b", 4, default);
-            Assert.Equal(3, await store.LoadAsync("a", default));
-            Assert.Equal(4, await store.LoadAsync("b", default));
+            await store.SaveAsync("a", new(3), default);
+            await store.SaveAsync("b", new(4), default);
+            Assert.Equal(new(3), await store.LoadAsync("a", default));
+            Assert.Equal(new(4), await store.LoadAsync("b", default));
             Assert.Null(await store.LoadAsync("c", default));
         }
     }
@@ -43,7 +59,9 @@ public sealed class CursorStoreTests : IDisposable
     [InlineData("vigil watch cursor 1\n")]
     [InlineData("vigil watch cursor 1\nseven\n")]
     [InlineData("vigil watch cursor 1\n-7\n")]
-    [InlineData("vigil watch cursor 2\n7\n")]
+    [InlineData("vigil watch cursor 2\n7:1:6\n")]
+    [InlineData("vigil watch cursor 2\n7:1:6:0123\n")]
+    [InlineData("vigil watch cursor 3\n7\n")]
     public async Task A_corrupt_position_file_is_refused_instead_of_ignored(string text)
     {
         var path = Path.Combine(_directory, "a.cursor");
@@ -58,10 +76,10 @@ public sealed class CursorStoreTests : IDisposable
     public async Task A_partially_written_position_is_ignored()
     {
         var store = new FileCursorStore(_directory);
-        await store.SaveAsync("a", 7, default);
+        await store.SaveAsync("a", new(7), default);
         await File.WriteAllTextAsync(Path.Combine(_directory, "a.cursor.part"), "vigil wat");
-        Assert.Equal(7, await store.LoadAsync("a", default));
-        await store.SaveAsync("a", 8, default);
-        Assert.Equal(8, await store.LoadAsync("a", default));
+        Assert.Equal(new(7), await store.LoadAsync("a", default));
+        await store.SaveAsync("a", new(8), default);
+        Assert.Equal(new(8), await store.LoadAsync("a", default));
     }
 }

@@ -148,6 +148,9 @@ public sealed class NodeTests
         {
             await stage.UntilAsync(() => stage.Node.Status.Leader == stage.Node.Id);
             await ProposeAsync(stage, string.Concat(Enumerable.Repeat(first, 200)));
+
+            // The member publishes its version, which is an entry too.
+            await stage.SleepAsync(2_000);
             while (stage.Node.Status.Applied < founding + entries - 1)
             {
                 await ProposeAsync(stage, "v");

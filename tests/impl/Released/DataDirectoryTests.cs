@@ -19,6 +19,7 @@ namespace Vigil.Tests.Impl.Released;
 public sealed class DataDirectoryTests
 {
     private const int Kills = 60;
+    private const int PresentFormat = 3;
 
     [Theory]
     [InlineData("51b6af34")]
@@ -32,7 +33,7 @@ public sealed class DataDirectoryTests
         // The kills are before, in the middle of, and after the change.
         Assert.Contains((false, 1), killedWith);
         Assert.Contains((true, 1), killedWith);
-        Assert.Contains((true, 2), killedWith);
+        Assert.Contains((true, PresentFormat), killedWith);
     }
 
     [Theory]
@@ -81,7 +82,8 @@ public sealed class DataDirectoryTests
                 member.Start();
                 await Task.Delay(TimeSpan.FromSeconds(10), driver.Clock);
                 Check(member.Store, File.ReadAllLines(Path.Combine(folder, "data.jsonl")));
-                Assert.Equal((true, 2), (member.ValueFiles.Count > 0, FormatOf(member.Disk)));
+                Assert.NotEmpty(member.ValueFiles);
+                Assert.InRange(FormatOf(member.Disk), 2, PresentFormat);
             }
         });
         Assert.True(scheduler.Run(end, maxSteps: 100_000));

@@ -33,6 +33,9 @@ public sealed class SideFileTests
     }
 
     [Fact]
-    public async Task A_watch_position_is_read() =>
-        Assert.Equal(42, await new FileCursorStore(Path.Combine(Folder, "cursors")).LoadAsync("orders/eu", default));
+    public async Task A_watch_position_is_read()
+    {
+        var cursors = new FileCursorStore(Path.Combine(Folder, "cursors"));
+        Assert.Equal(new(42), await cursors.LoadAsync("orders/eu", default));
+    }
 }

@@ -176,9 +176,15 @@ public sealed class ClientStateSizeTests
     /// <summary>Measures the memory that becomes free when an object is dropped.</summary>
     private static void AssertHolds(Func<(object State, long ReportedBytes)> create)
     {
-        var (withState, reported) = Measure(create);
-        var held = withState - GC.GetTotalMemory(forceFullCollection: true);
-        Assert.InRange((double)held / reported, 0.6, 1.1);
+        // The runtime can free other memory during one measurement, such as the pooled arrays of earlier tests.
+        var median = Enumerable.Range(0, 3).Select(_ => MeasureRatio()).Order().ElementAt(1);
+        Assert.InRange(median, 0.6, 1.1);
+
+        double MeasureRatio()
+        {
+            var (withState, reported) = Measure(create);
+            return (double)(withState - GC.GetTotalMemory(forceFullCollection: true)) / reported;
+        }
 
         [MethodImpl(MethodImplOptions.NoInlining)]
         static (long HeapBytes, long ReportedBytes) Measure(Func<(object State, long ReportedBytes)> create)

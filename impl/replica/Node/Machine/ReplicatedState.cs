@@ -42,7 +42,7 @@ internal sealed class ReplicatedState(
     /// <summary>The term in which the store's last epoch began.</summary>
     private long _epochTerm;
 
-    /// <summary>Whether the state is a backup that has yet to skip revisions. It accepts no command until then.</summary>
+    /// <summary>Whether the state is a backup that has yet to skip revisions, and so accepts no command.</summary>
     public bool IsRestored { get; private set; }
 
     /// <summary>The index of the last applied entry. Entries up to it are never applied again.</summary>

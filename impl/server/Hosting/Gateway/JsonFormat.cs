@@ -40,7 +40,8 @@ internal static class JsonFormat
     }
 
     /// <summary>Whether etcd's responses have a field too. Strict parsers would reject the others.</summary>
-    public static bool IsOfEtcd(FieldDescriptor field) => field.Name is not ("epoch" or "contains_seen");
+    public static bool IsOfEtcd(FieldDescriptor field) =>
+        field.Name is not ("epoch" or "contains_seen" or "oldest_revision");
 
     /// <summary>Writes a message at once.</summary>
     public static void Write(Utf8JsonWriter writer, IMessage message) =>

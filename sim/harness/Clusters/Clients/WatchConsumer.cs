@@ -236,7 +236,7 @@ internal sealed class WatchConsumer(
     /// </summary>
     private async Task ReviveAsync()
     {
-        var saved = _store is null ? null : await _store.LoadAsync("consumer", default);
+        var saved = _store is null ? null : (await _store.LoadAsync("consumer", default))?.NextRevision;
         history.Closed(_record);
         if (saved > _working && _working > 0)
         {

@@ -19,7 +19,8 @@ internal sealed class EmbeddedApp(Scheduler scheduler, WorldOptions world, Actio
     private StoreEngine? _engine;
     private int _diskErrorsAtStart;
 
-    public DiskImage Disk { get; } = new(Name);
+    /// <summary>The disk of the next process.</summary>
+    public DiskImage Disk { get; set; } = new(Name);
 
     /// <summary>The application's options, apart from the clock and the limits.</summary>
     public VigilStoreOptions Options { get; set; } = new();

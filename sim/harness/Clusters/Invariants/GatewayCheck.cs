@@ -131,6 +131,7 @@ internal sealed class GatewayCheck(Action<Law, string> fail) : Interceptor
     {
         (message as Api.ResponseHeader)?.Epoch = 0;
         (message as Api.RangeResponse)?.ClearContainsSeen();
+        (message as Api.RangeResponse)?.OldestRevision = 0;
         var values = message.Descriptor.Fields.InDeclarationOrder().Select(field => field.Accessor.GetValue(message));
         foreach (var part in values.SelectMany(static value => value as IEnumerable<object> ?? [value]))
         {

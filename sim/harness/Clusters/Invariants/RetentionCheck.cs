@@ -68,7 +68,8 @@ internal sealed class RetentionCheck
     /// <summary>The number of items that a field may have.</summary>
     private int BoundOf(string field) => (field, _server?.Node) switch
     {
-        ("Membership._members" or "RaftNode._progress" or "PeerLinks._links", { } node) => node.Members.Count,
+        ("Membership._members" or "Membership._versions" or "RaftNode._progress" or "PeerLinks._links", { } node) =>
+            node.Members.Count,
         ("Senders._named" or "AuthenticatedConnector._invokers", { } node) =>
             node.Members.Count + node.Membership.Removed.Count,
         ("Lessor._deadlines" or "Lessor._queue" or "LeaseCheckpoints._times", _) =>

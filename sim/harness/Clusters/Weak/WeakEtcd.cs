@@ -81,6 +81,7 @@ internal sealed class WeakEtcd
 
         (response.Descriptor.FindFieldByName("header")?.Accessor.GetValue(response) as ResponseHeader)?.Epoch = 0;
         (response as RangeResponse)?.ClearContainsSeen();
+        (response as RangeResponse)?.OldestRevision = 0;
         foreach (var result in (response as TxnResponse)?.Responses ?? [])
         {
             var write = result.ResponsePut ?? (IMessage?)result.ResponseDeleteRange;

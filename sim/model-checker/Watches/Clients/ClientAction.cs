@@ -41,6 +41,22 @@ internal enum ClientActionKind : byte
 
     /// <summary>The target consumer crashes while it processes a response, and starts again.</summary>
     Crash,
+
+    /// <summary>The member goes back to the argument's revision. The target is a <see cref="ResetKind"/>.</summary>
+    Reset,
+}
+
+/// <summary>The ways in which a member starts again with an earlier state.</summary>
+internal enum ResetKind : byte
+{
+    /// <summary>The directory is copied back. With no revision it was deleted; with all, the member crashed.</summary>
+    CopyBack,
+
+    /// <summary>A new cluster is forced, which skips revisions.</summary>
+    Force,
+
+    /// <summary>A backup is restored, which skips revisions and changes the cluster ID.</summary>
+    Restore,
 }
 
 /// <summary>An action of the system, which is also the input of the client or member that it concerns.</summary>

@@ -151,9 +151,10 @@ internal sealed class ClientActor : Actor<ClientAction, ClientOutput, ClientView
             var received = (IMessage?)consumer.Responses.Current.Snapshot ?? consumer.Responses.Current;
             Outputs?.Add(new(ClientOutputKind.Received, consumer.Index, _messages.NumberOf(received)));
         }
-        catch (WatchCompactedException error) when (error is not StoreResetException)
+        catch (WatchCompactedException error)
         {
-            Outputs?.Add(new(ClientOutputKind.Compacted, consumer.Index, (int)error.CompactRevision));
+            var kind = error is StoreResetException ? ClientOutputKind.WasReset : ClientOutputKind.Compacted;
+            Outputs?.Add(new(kind, consumer.Index, (int)error.CompactRevision));
             await EndAsync(consumer);
         }
         catch (OperationCanceledException) when (consumer.Cancellation is { IsCancellationRequested: true })

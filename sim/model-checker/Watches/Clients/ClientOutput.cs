@@ -14,6 +14,9 @@ internal enum ClientOutputKind : byte
 
     /// <summary>The target consumer gets the compaction error. The argument is the compacted revision.</summary>
     Compacted,
+
+    /// <summary>The target consumer gets the error that the store was reset.</summary>
+    WasReset,
 }
 
 /// <summary>An effect of the client on a call or a consumer.</summary>

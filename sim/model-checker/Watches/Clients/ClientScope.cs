@@ -16,6 +16,9 @@ internal sealed record ClientScope(string Name, Situations Required) : WatchScop
     /// <summary>The number of times that a consumer crashes, and restarts from its saved position.</summary>
     public int Crashes { get; init; }
 
+    /// <summary>The number of times that the only member starts again, with any revision that it has had.</summary>
+    public int Resets { get; init; }
+
     /// <inheritdoc cref="Client.VigilClientOptions.MergeWatches"/>
     public bool MergeWatches { get; init; }
 
@@ -36,6 +39,7 @@ internal sealed record ClientScope(string Name, Situations Required) : WatchScop
     [
         Count(Endpoints.Length, "member"), Count(Consumers.Length, MergeWatches ? "merged watch" : "watch"),
         Count(Breaks, "broken call"), Count(Crashes, "consumer crash"),
+        Resets == 0 ? "" : Count(Resets, "reset") + Kinds(Enum.GetValues<ResetKind>().Length),
     ];
 }
 

@@ -11,6 +11,8 @@ namespace Vigil.Sim.ModelChecker;
 /// </remarks>
 internal sealed class ClientSpace : StateSpace<ClientState, ClientAction>
 {
+    private static readonly ResetKind[] ResetKinds = Enum.GetValues<ResetKind>();
+
     private readonly ClientScope _scope;
     private readonly MessageTable _messages = new();
     private readonly ConsumerOracle _oracle;
@@ -75,6 +77,11 @@ internal sealed class ClientSpace : StateSpace<ClientState, ClientAction>
             AddIf(state.Count(Compact) < _scope.Compactions, Compact, (int)Leader, revision);
         }
 
+        foreach (var kept in state.Count(Reset) < _scope.Resets ? leader.History.Lineage : [])
+        {
+            actions.AddRange(ResetKinds.Select(kind => new ClientAction(Reset, (int)kind, kept.Revision)));
+        }
+
         foreach (var start in _scope.Starts)
         {
             AddIf(state.Count(Watch) < _scope.Consumers.Length, Watch, state.Count(Watch), start);
@@ -123,6 +130,9 @@ internal sealed class ClientSpace : StateSpace<ClientState, ClientAction>
             case Deliver or Break or FireTimer:
                 StepClient(ref next, action, lines);
                 break;
+            case Reset:
+                ResetMember(ref next, action, lines);
+                break;
             default:
                 _oracle.OnAction(ref next.Consumers[action.Target], action, ViewOf(state, Leader));
                 StepClient(ref next, action, lines);
@@ -137,6 +147,8 @@ internal sealed class ClientSpace : StateSpace<ClientState, ClientAction>
     {
         for (var consumer = 0; consumer < state.Count(Watch); consumer++)
         {
+            var isLost = state.IsLostIn(state.Count(Reset), state.Consumers[consumer]);
+            StateViolation.Require(!isLost, Harness.Law.Reliable, "A consumer is never told of a reset.");
             _oracle.CheckAtRest(state.Consumers[consumer], consumer, ViewOf(state, Leader));
         }
     }
@@ -199,6 +211,29 @@ internal sealed class ClientSpace : StateSpace<ClientState, ClientAction>
         }
     }
 
+    private void ResetMember(ref ClientState state, ClientAction reset, ClientTrace? trace)
+    {
+        foreach (var call in _client[state.Client].Calls)
+        {
+            StepClient(ref state, new ClientAction(Break, call.Index), trace);
+        }
+
+        var run = state.Taken[(int)Reset]++;
+        (state.EndedRuns[run], state.Kept[run]) = (state.Members[(int)Leader], (byte)reset.Argument);
+        StepMember(ref state, Leader, reset, trace);
+    }
+
+    /// <summary>Checks an output against the run that has sent it, which a reset may have ended since.</summary>
+    private Situations Check(ref ClientState state, ClientOutput output)
+    {
+        var run = _oracle.FindRun(output) ?? state.Count(Reset);
+        var source = run == state.Count(Reset) ? ViewOf(state, Leader) : _member[state.EndedRuns[run]];
+        ref var consumer = ref state.Consumers[output.Target];
+        return run == consumer.Run
+            ? _oracle.Check(ref consumer, output, source)
+            : _oracle.CheckAfterReset(ref consumer, output, source, run, state.IsLostIn(run, consumer));
+    }
+
     private void StepMember(ref ClientState state, MemberRole member, ClientAction input, ClientTrace? trace)
     {
         trace?.AddMemberInput(member, input, ViewOf(state, member).History);
@@ -230,7 +265,7 @@ internal sealed class ClientSpace : StateSpace<ClientState, ClientAction>
                     Close(ref state, output.Target, (MemberRole)output.Argument, trace);
                     break;
                 default:
-                    Reached |= _oracle.Check(ref state.Consumers[output.Target], output, ViewOf(state, Leader));
+                    Reached |= Check(ref state, output);
                     break;
             }
         }

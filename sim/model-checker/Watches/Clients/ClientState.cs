@@ -26,7 +26,20 @@ internal struct ClientState
     public InlineArray2<ConsumerState> Consumers;
 
     /// <summary>How often each bounded <see cref="ClientActionKind"/> was taken.</summary>
-    public InlineArray13<byte> Taken;
+    public InlineArray14<byte> Taken;
+
+    /// <summary>The last state of the member in each run that a reset has ended.</summary>
+    public InlineArray2<int> EndedRuns;
+
+    /// <summary>The revision that each reset has kept.</summary>
+    public InlineArray2<byte> Kept;
+
+    /// <summary>Whether the resets before a run have lost a revision that a consumer has passed.</summary>
+    public readonly bool IsLostIn(int run, ConsumerState consumer)
+    {
+        ReadOnlySpan<byte> kept = Kept;
+        return consumer.Next > 1 && kept[consumer.Run..run].ContainsAnyInRange((byte)0, (byte)(consumer.Next - 2));
+    }
 
     /// <summary>Returns how often a bounded action was taken.</summary>
     public readonly int Count(ClientActionKind kind) => Taken[(int)kind];
@@ -44,6 +57,12 @@ internal struct ConsumerState
 
     /// <summary>The first revision that was not processed, from which the watch resumes after a crash.</summary>
     public byte Saved;
+
+    /// <summary>The run of the member to which <see cref="Next"/> refers. Each reset begins a run.</summary>
+    public byte Run;
+
+    /// <summary>The run to which <see cref="Saved"/> refers.</summary>
+    public byte SavedRun;
 
     /// <summary>Whether a progress request still needs a response.</summary>
     public bool IsOwedProgress;

@@ -16,6 +16,12 @@ internal sealed class ClientTrace(StateTrace trace, ClientScope scope, MessageTa
             Serve => $"receives {OnCall(input.Argument, input.Target)}",
             RunSender => $"runs the sender of call {input.Target}",
             Tick => $"the interval of progress notifications passes on call {input.Target}",
+            Reset => TraceLine.Fault + (ResetKind)input.Target switch
+            {
+                ResetKind.CopyBack => $"starts with its directory of revision {input.Argument}",
+                ResetKind.Force => $"forces a new cluster at revision {input.Argument}",
+                _ => $"restores a backup of revision {input.Argument}",
+            },
             Break => $"ends the session of call {input.Target}",
             _ => throw new ArgumentOutOfRangeException(nameof(input)),
         });
@@ -49,6 +55,7 @@ internal sealed class ClientTrace(StateTrace trace, ClientScope scope, MessageTa
             ClientOutputKind.Closed => $"closes call {output.Target}",
             ClientOutputKind.Received => $"gets {Describe(output.Argument)}",
             ClientOutputKind.Compacted => $"gets the compaction error for revision {output.Argument}",
+            ClientOutputKind.WasReset => "gets the error that the store was reset",
             _ => throw new ArgumentOutOfRangeException(nameof(output)),
         });
 

@@ -31,7 +31,7 @@ internal sealed class ConsumerOracle(ClientScope scope, MessageTable messages)
                 consumer.IsOwedProgress |= consumer.Next <= leader.History.Revision + 1;
                 break;
             case ClientActionKind.Crash:
-                consumer = consumer with { Next = consumer.Saved, IsOwedProgress = false };
+                consumer = consumer with { Next = consumer.Saved, Run = consumer.SavedRun, IsOwedProgress = false };
                 break;
             case ClientActionKind.Cancel:
                 consumer = default;
@@ -45,6 +45,7 @@ internal sealed class ConsumerOracle(ClientScope scope, MessageTable messages)
     public Situations Check(ref ConsumerState consumer, ClientOutput output, MemberView leader)
     {
         Require(consumer.IsWatching, Law.InTime, "A watch delivers a response after it has ended.");
+        Require(output.Kind != ClientOutputKind.WasReset, Law.Resumable, "A watch reports a false reset.");
         var response = ResponseOf(output);
         if (response is WatchResponse.Created)
         {
@@ -67,6 +68,44 @@ internal sealed class ConsumerOracle(ClientScope scope, MessageTable messages)
             default:
                 return response is WatchResponse.Snapshot ? Situations.Resync : Situations.Events;
         }
+    }
+
+    /// <summary>Finds the run of the member that has sent a response; null for an error.</summary>
+    public int? FindRun(ClientOutput output) => output.Kind != ClientOutputKind.Received
+        ? null
+        : MemberActor.RunOf(messages[output.Argument] is Api.RangeResponse range
+            ? range.Header
+            : ((Api.WatchResponse)messages[output.Argument]).Header);
+
+    /// <summary>Checks the first output that a consumer gets from a later run of the member.</summary>
+    /// <param name="consumer">The consumer.</param>
+    /// <param name="output">The response or the error.</param>
+    /// <param name="member">The member in that run.</param>
+    /// <param name="run">The number of the run.</param>
+    /// <param name="isLost">Whether the run lacks a revision that the consumer has passed.</param>
+    public Situations CheckAfterReset(
+        ref ConsumerState consumer, ClientOutput output, MemberView member, int run, bool isLost)
+    {
+        var snapshot = output.Kind == ClientOutputKind.WasReset ? null : ResponseOf(output) as WatchResponse.Snapshot;
+        if (snapshot is null && output.Kind != ClientOutputKind.WasReset)
+        {
+            Require(!isLost, Law.Reliable, "A watch continues in a history that lacks its position.");
+            var kept = consumer.Next > 0 ? Situations.KeptHistory : Situations.None;
+            consumer.Run = (byte)run;
+            return kept | Check(ref consumer, output, member);
+        }
+
+        // An empty store has no epoch, so only its cluster ID is known.
+        Require(isLost || consumer.Next == 2, Law.Resumable, "A watch starts again, but nothing was lost.");
+        Require(scope.Resync == (snapshot is not null), Law.StateRebuilt, "A watch disregards its option Resync.");
+        if (snapshot is not null)
+        {
+            var pairs = member.Store.PairsAt(scope.Consumers[output.Target].Range, snapshot.Revision);
+            Require(pairs.SequenceEqual(snapshot.Pairs), Law.StateRebuilt, "A snapshot has other keys than the store.");
+        }
+
+        consumer = snapshot is null ? default : consumer with { Next = (byte)(snapshot.Revision + 1), Run = (byte)run };
+        return Situations.LostHistory;
     }
 
     /// <summary>Checks that a consumer has received everything.</summary>
@@ -114,7 +153,8 @@ internal sealed class ConsumerOracle(ClientScope scope, MessageTable messages)
     }
 
     /// <summary>Without crashes, a saved position would only make equal states differ.</summary>
-    private void Save(ref ConsumerState consumer) => consumer.Saved = scope.Crashes > 0 ? consumer.Next : default;
+    private void Save(ref ConsumerState consumer) =>
+        (consumer.Saved, consumer.SavedRun) = scope.Crashes > 0 ? (consumer.Next, consumer.Run) : default;
 
     private WatchChecker CheckerOf(ConsumerState consumer, int index) => _checkers[index] with { Next = consumer.Next };
 }

@@ -21,31 +21,28 @@ internal sealed record MemberView(ModelTimeline Store, (bool CanSend, bool CanTi
 /// <summary>A real in-memory member with its watch and KV services. An output is the number of a response.</summary>
 internal sealed class MemberActor : Actor<ClientAction, int, MemberView>
 {
-    private static readonly ServerIdentity Identity = new(ClusterId: 1, MemberId: 1);
+    /// <summary>More revisions than one run can write.</summary>
+    private const int RevisionsPerRun = 8;
+
     private static readonly ServerLimits Limits = new() { MaxFragmentBytes = 1 };
 
     private readonly ClientScope _scope;
     private readonly MessageTable _messages;
-    private readonly ModeledStore _store;
-    private readonly LocalMember _member;
     private readonly Session?[] _sessions = new Session?[ClientState.MaxCalls];
+    private ModeledStore _store;
+    private LocalMember _member;
 
     /// <summary>Creates a member with an empty store. Its background work is not started.</summary>
     public MemberActor(ClientScope scope, ModelHistory empty, MessageTable messages)
     {
         (_scope, _messages) = (scope, messages);
         _store = new ModeledStore(scope.Store, empty);
-        var seams = new MemberSeams(new TimelessClock(), TimelessClock.NoJitter, new StepContext(), OnFault)
-        {
-            EncodesResponses = true,
-        };
-        var replica = new ReplicaAssembly(
-            seams, Identity, _store.Real, Limits, compaction: null, log: null, CallerOptions.Default);
-        _member = replica.Member;
+        _member = Start(new ServerIdentity(ClusterId: 1, MemberId: 1));
         _store.EndStep();
-
-        static void OnFault(string task, Exception failure) => throw Invariant.Unreachable($"{task}: {failure}");
     }
+
+    /// <summary>The number of resets before a response. Each run has its own member ID.</summary>
+    public static int RunOf(ResponseHeader header) => (int)header.MemberId - 1;
 
     /// <inheritdoc/>
     public override void Apply(ClientAction input)
@@ -57,6 +54,9 @@ internal sealed class MemberActor : Actor<ClientAction, int, MemberView>
                 break;
             case ClientActionKind.Compact:
                 _store.Compact(input.Argument);
+                break;
+            case ClientActionKind.Reset:
+                Reset((ResetKind)input.Target, input.Argument);
                 break;
             case ClientActionKind.Serve when _messages[input.Argument] is RangeRequest range:
                 ServeRange(range);
@@ -80,6 +80,31 @@ internal sealed class MemberActor : Actor<ClientAction, int, MemberView>
 
         var sessions = Array.ConvertAll(_sessions, static session => session?.View);
         return new MemberView(_store.Model, sessions, _store.FindSituations());
+    }
+
+    /// <summary>Assembles a member around the store, which begins an epoch.</summary>
+    private LocalMember Start(ServerIdentity identity)
+    {
+        var seams = new MemberSeams(new TimelessClock(), TimelessClock.NoJitter, new StepContext(), OnFault)
+        {
+            EncodesResponses = true,
+        };
+        return new ReplicaAssembly(
+            seams, identity, _store.Real, Limits, compaction: null, log: null, CallerOptions.Default).Member;
+
+        static void OnFault(string task, Exception failure) => throw Invariant.Unreachable($"{task}: {failure}");
+    }
+
+    private void Reset(ResetKind kind, int kept)
+    {
+        var (clusterId, memberId) = (_member.Identity.ClusterId, _member.Identity.MemberId + 1);
+        _store = _store.CopyAt(kept);
+        if (kind != ResetKind.CopyBack)
+        {
+            _store.Skip(epoch: (long)memberId, first: RevisionsPerRun * (int)(memberId - 1));
+        }
+
+        _member = Start(new ServerIdentity(kind == ResetKind.Restore ? memberId : clusterId, memberId));
     }
 
     private void ServeRange(RangeRequest request)

@@ -65,9 +65,9 @@ internal static class CrashLaws
     public static async Task A_watch_position(string folder)
     {
         var image = MountedImage.Create(folder);
-        await new FileCursorStore(Path.Combine(image.Path, "a", "b")).SaveAsync("orders", 7, default);
+        await new FileCursorStore(Path.Combine(image.Path, "a", "b")).SaveAsync("orders", new(7), default);
         var found = new FileCursorStore(Path.Combine(image.Crash().Path, "a", "b"));
-        Assert.Equal(7, await found.LoadAsync("orders", default));
+        Assert.Equal(new(7), await found.LoadAsync("orders", default));
     }
 
     public static async Task A_saved_snapshot(string folder)

@@ -17,13 +17,13 @@ internal static class SystemLaws
     public static async Task A_watch_position_that_is_not_durable_is_not_saved(string folder)
     {
         var store = new FileCursorStore(Path.Combine(folder, "positions"));
-        await store.SaveAsync("orders", 7, default);
+        await store.SaveAsync("orders", new(7), default);
         using (new SystemTrouble(folder).FailSyncs())
         {
-            await Assert.ThrowsAsync<IOException>(async () => await store.SaveAsync("orders", 8, default));
+            await Assert.ThrowsAsync<IOException>(async () => await store.SaveAsync("orders", new(8), default));
         }
 
-        Assert.Equal(7, await store.LoadAsync("orders", default));
+        Assert.Equal(new(7), await store.LoadAsync("orders", default));
     }
 
     /// <summary>The error is ENOSYS, which Lustre gives when it is mounted without locks.</summary>
