@@ -8,6 +8,7 @@ using Vigil.Properties.Sequential;
 using Vigil.Properties.Support;
 using Vigil.Sim.Engine;
 using Vigil.Sim.Harness;
+using Vigil.Sim.Suites;
 using Vigil.Tests.Support;
 using Xunit;
 
@@ -101,6 +102,11 @@ public sealed class CompactionErrors : GuaranteeTests
         WorkloadProfiles.CompactionErrors.Draw(choices);
 
     private protected override StepWeights Weights => new(Requests: 2, Watches: 2, Compactions: 5);
+
+    /// <summary>A watch or a read is rejected only if its revision was lost or compacted.</summary>
+    [Fact]
+    public void Across_restores_replaced_directories_and_crash_loops() =>
+        SuiteCatalog.Histories.Check(150, "Compactions").MustReach(HistoryTest.Continued, perExecution: 0.05);
 
     [Fact]
     [Trait("Category", "Slow")]

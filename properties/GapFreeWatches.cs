@@ -8,6 +8,7 @@ using Vigil.Properties.Sequential;
 using Vigil.Properties.Support;
 using Vigil.Sim.Engine;
 using Vigil.Sim.Harness;
+using Vigil.Sim.Suites;
 using Vigil.Tests.Support;
 using Xunit;
 
@@ -76,6 +77,11 @@ public sealed class GapFreeWatches : GuaranteeTests
             : WorkloadProfiles.GapFreeWatches.Draw(choices);
 
     private protected override StepWeights Weights => new(Requests: 1, Watches: 4, Compactions: 1);
+
+    /// <summary>A consumer gets every event of the store's present history, or is told to start again.</summary>
+    [Fact]
+    public void Across_restores_replaced_directories_and_crash_loops() =>
+        SuiteCatalog.Histories.Check(150, "Gaps").MustReach(HistoryTest.StartedAgain, perExecution: 0.15);
 
     [SeededProperty(MaxTest = 40)]
     public Property With_many_streams() => SequentialProperties.WithManyStreams();

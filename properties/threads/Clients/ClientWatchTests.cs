@@ -25,6 +25,15 @@ public sealed class ClientWatchTests
     [Simulated(Executions = 100)]
     public Task Shared_watches_miss_nothing_when_their_stream_breaks() => CheckReconnectsAsync(mergesWatches: true);
 
+    /// <summary>The timers repeat a progress request, end a request or a creation, and check a stream.</summary>
+    [Simulated(Executions = 120)]
+    public Task A_watch_misses_nothing_when_its_timers_fire() => Concurrently.Test(() => new MemberConsumers(false))
+        .Operation(consumers => consumers.PutAndRequestProgressAsync()).OnThread(1)
+        .Operation(Gen.Elements(125, 5_000, 10_000), (consumers, milliseconds) => consumers.Fire(milliseconds))
+        .WithMaxCalls(before: 2, perThread: 3, after: 1)
+        .CheckInvariantAsync(
+            consumers => consumers.AssertCaughtUp(PutHistory.Of(consumers.Member.Store.CurrentRevision)));
+
     [Simulated(Executions = 3000, Seed = 100_000)]
     [InlineData(false)]
     [InlineData(true)]
@@ -128,6 +137,14 @@ public sealed class ClientWatchTests
         public ConnectedMember Member { get; }
 
         public void Put() => Member.Store.Put(new("a", "x"));
+
+        public Task PutAndRequestProgressAsync()
+        {
+            Put();
+            return All[0].RequestProgressAsync();
+        }
+
+        public void Fire(int milliseconds) => Member.Clock.Fire(TimeSpan.FromMilliseconds(milliseconds));
 
         public void PutAndCompact()
         {

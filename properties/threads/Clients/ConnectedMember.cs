@@ -24,11 +24,11 @@ internal sealed class ConnectedMember : IDisposable
         {
             MergeWatches = mergesWatches,
             SharedEventsMax = 1,
-            BackoffMin = NoBackoff.Skipped,
-            BackoffMax = NoBackoff.Skipped,
+            BackoffMin = ClientClock.Skipped,
+            BackoffMax = ClientClock.Skipped,
             AttemptsMax = 20,
         };
-        var clientTime = skipsBackoff ? new NoBackoff() : seams.Time;
+        var clientTime = skipsBackoff ? Clock : seams.Time;
         Client = new VigilClient([Channel], options, clientTime, seams.Entropy, seams.Spawner);
     }
 
@@ -38,27 +38,13 @@ internal sealed class ConnectedMember : IDisposable
 
     public VigilClient Client { get; }
 
+    /// <summary>The clock of a client that skips its backoff.</summary>
+    public ClientClock Clock { get; } = new();
+
     public void Dispose()
     {
         Client.Dispose();
         Channel.Dispose();
         _assembly.Dispose();
-    }
-
-    /// <summary>Fires the backoff timer at once, so that the client has reconnected when all threads wait.</summary>
-    internal sealed class NoBackoff : TimeProvider
-    {
-        public static readonly TimeSpan Skipped = TimeSpan.FromMilliseconds(1);
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-        {
-            if (dueTime == Skipped)
-            {
-                ThreadPool.QueueUserWorkItem(callback.Invoke, state);
-                dueTime = Timeout.InfiniteTimeSpan;
-            }
-
-            return base.CreateTimer(callback, state, dueTime, period);
-        }
     }
 }

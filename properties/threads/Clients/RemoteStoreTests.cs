@@ -16,14 +16,21 @@ public sealed class RemoteStoreTests
         .WithMaxCalls(before: 0, perThread: 1, after: 0)
         .CheckInvariantAsync(connected => Assert.Equal(connected.Member.Store.CurrentRevision, connected.Revision));
 
+    [Simulated(Executions = 20)]
+    public Task Reads_without_values_are_linearizable() => Concurrently.Test(() => new Connected())
+        .Operation(connected => connected.CountKeysAsync())
+        .Operation(connected => { connected.Member.Store.Put(new("a", "x")); }, "Put")
+        .WithMaxCalls(before: 0, perThread: 1, after: 0)
+        .CheckAsync();
+
     private sealed class Connected : IDisposable
     {
         private readonly VigilStore _store;
 
         public Connected()
         {
-            var options = new VigilClientOptions { WatchStartDelay = ConnectedMember.NoBackoff.Skipped };
-            Client = new VigilClient([Member.Channel], options, new ConnectedMember.NoBackoff(), new OsEntropy());
+            var options = new VigilClientOptions { WatchStartDelay = ClientClock.Skipped };
+            Client = new VigilClient([Member.Channel], options, new ClientClock(), new OsEntropy());
             _store = VigilStore.ConnectAsync(Client).Result;
         }
 
@@ -32,6 +39,9 @@ public sealed class RemoteStoreTests
         public VigilClient Client { get; }
 
         public long Revision => _store.CurrentRevision;
+
+        public async Task<long> CountKeysAsync() =>
+            (await _store.GetAsync(new Core.RangeOp(Core.KeyRange.All) { KeysOnly = true })).Count;
 
         public async Task WatchAndPutAsync()
         {

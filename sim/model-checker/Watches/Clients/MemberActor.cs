@@ -82,15 +82,19 @@ internal sealed class MemberActor : Actor<ClientAction, int, MemberView>
         return new MemberView(_store.Model, sessions, _store.FindSituations());
     }
 
-    /// <summary>Assembles a member around the store, which begins an epoch.</summary>
+    /// <summary>Assembles a member around the store, and begins an epoch.</summary>
     private LocalMember Start(ServerIdentity identity)
     {
         var seams = new MemberSeams(new TimelessClock(), TimelessClock.NoJitter, new StepContext(), OnFault)
         {
             EncodesResponses = true,
         };
-        return new ReplicaAssembly(
-            seams, identity, _store.Real, Limits, compaction: null, log: null, CallerOptions.Default).Member;
+        var replica = new ReplicaAssembly(
+            seams, identity, _store.Real, Limits, compaction: null, log: null, CallerOptions.Default);
+
+        // The search has no entropy, so it numbers the epochs. The skip before a run has the odd number.
+        _store.Real.BeginEpoch(2 * (long)identity.MemberId);
+        return replica.Member;
 
         static void OnFault(string task, Exception failure) => throw Invariant.Unreachable($"{task}: {failure}");
     }
@@ -101,7 +105,7 @@ internal sealed class MemberActor : Actor<ClientAction, int, MemberView>
         _store = _store.CopyAt(kept);
         if (kind != ResetKind.CopyBack)
         {
-            _store.Skip(epoch: (long)memberId, first: RevisionsPerRun * (int)(memberId - 1));
+            _store.Skip(epoch: (2 * (long)memberId) - 1, first: RevisionsPerRun * (int)(memberId - 1));
         }
 
         _member = Start(new ServerIdentity(kind == ResetKind.Restore ? memberId : clusterId, memberId));
