@@ -18,23 +18,24 @@ internal sealed class ClientReader(
     private ClientWatchOptions _options = null!;
     private WatchHandle _handle = null!;
     private Enumeration<Api.WatchResponse> _responses = null!;
-
-    /// <summary>The revision after the last completely processed response. The cursor must resume there.</summary>
-    private long? _processed;
+    private ReaderCursor? _cursor;
 
     public bool HasEnded { get; private set; }
 
-    public Task StartAsync(WatchRequest request, bool requiresLeader, bool savesCursor) =>
-        StartAsync(request, request.ToClient() with
+    public Task StartAsync(WatchRequest request, bool requiresLeader, bool savesCursor)
+    {
+        _cursor = savesCursor ? new(model) : null;
+        return StartAsync(request, request.ToClient() with
         {
             RequireLeader = requiresLeader,
-            CursorStore = savesCursor ? new MemoryCursorStore() : null,
-            CursorName = savesCursor ? "reader" : "",
+            CursorStore = _cursor?.Store,
+            CursorName = savesCursor ? ReaderCursor.Name : "",
         });
+    }
 
     public async Task<bool> ReadAsync()
     {
-        _processed = _checker.IsFirstReadOwed || _checker.IsCreationOwed ? _processed : _checker.Watch.Next;
+        _cursor?.OnRead(_checker);
         try
         {
             if (await _responses.ReadAsync(_checker.IsResponseOwed) is { } response)
@@ -72,12 +73,11 @@ internal sealed class ClientReader(
     public async Task ResumeAsync()
     {
         await _responses.DisposeAsync();
-        var savesCursor = _options.CursorStore is not null;
 
         // With a saved position, the options are unchanged, because the position must override them.
-        await (savesCursor && _processed is { } processed
-            ? StartAsync(_checker.ResumeFrom(await LoadPositionAsync(processed)), _options)
-            : StartAsync(_checker.ResumeFrom(_checker.Watch.Next), _options.RequireLeader, savesCursor));
+        await (_cursor is not null && await _cursor.FindResumedAsync(_checker) is { } resumed
+            ? StartAsync(resumed, _options)
+            : StartAsync(_checker.ResumeFrom(_checker.Watch.Next), _options.RequireLeader, _cursor is not null));
     }
 
     public async Task CloseAsync()
@@ -87,14 +87,6 @@ internal sealed class ClientReader(
     }
 
     private static long SizeOf(KeyValue? pair) => pair is null ? 0 : pair.Key.Length + pair.Value.Length;
-
-    /// <summary>A position advances without its reader, but only over revisions that have nothing to deliver.</summary>
-    private async Task<long> LoadPositionAsync(long processed)
-    {
-        var saved = (await _options.CursorStore!.LoadAsync(_options.CursorName, default))?.NextRevision ?? 0;
-        var skips = _checker.Watch.From(processed).Undelivered(model).Any(change => change.Revision < saved);
-        return saved > processed && saved <= model.State.Revision + 1 && !skips ? saved : processed;
-    }
 
     private Task StartAsync(WatchRequest request, ClientWatchOptions options)
     {

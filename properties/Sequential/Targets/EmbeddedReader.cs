@@ -10,22 +10,22 @@ internal sealed class EmbeddedReader(
     SimWorld world, EmbeddedTarget target, ModelStore model, bool borrows, List<object> usedOptions) : IWatchReader
 {
     private LibraryWatchChecker _checker = null!;
+    private StoreWatchOptions _options = null!;
     private Enumeration<object> _responses = null!;
+    private ReaderCursor? _cursor;
 
     public bool HasEnded { get; private set; }
 
-    public void Start(WatchRequest request)
+    public void Start(WatchRequest request, bool savesCursor)
     {
-        var options = request.ToEmbedded();
-        usedOptions.Add(options);
-        _checker = new(request with { FromLastRevision = false, CreatedNotify = false }, model, startsNow: true);
-        var readsSingleEvents = borrows && options == StoreWatchOptions.For(options.Range);
-        _responses = new(
-            world, readsSingleEvents ? target.Api.WatchAsync(options.Range) : target.Api.WatchAsync(options));
+        _cursor = savesCursor ? new(model) : null;
+        var name = savesCursor ? ReaderCursor.Name : "";
+        Start(request, request.ToEmbedded() with { CursorStore = _cursor?.Store, CursorName = name });
     }
 
     public async Task<bool> ReadAsync()
     {
+        _cursor?.OnRead(_checker);
         try
         {
             switch (await _responses.ReadAsync(isDue: false))
@@ -54,12 +54,28 @@ internal sealed class EmbeddedReader(
     public async Task ResumeAsync()
     {
         await _responses.DisposeAsync();
-        Start(_checker.IsFirstReadOwed ? _checker.Watch.Request : _checker.ResumeFrom(_checker.Watch.Next));
+        if (_cursor is not null && await _cursor.FindResumedAsync(_checker) is { } resumed)
+        {
+            Start(resumed, _options);
+            return;
+        }
+
+        var request = _checker.IsFirstReadOwed ? _checker.Watch.Request : _checker.ResumeFrom(_checker.Watch.Next);
+        Start(request, savesCursor: _cursor is not null);
     }
 
     public async Task CloseAsync()
     {
         HasEnded = true;
         await _responses.DisposeAsync();
+    }
+
+    private void Start(WatchRequest request, StoreWatchOptions options)
+    {
+        usedOptions.Add(_options = options);
+        _checker = new(request with { FromLastRevision = false, CreatedNotify = false }, model, startsNow: true);
+        var readsSingleEvents = borrows && options == StoreWatchOptions.For(options.Range);
+        _responses = new(
+            world, readsSingleEvents ? target.Api.WatchAsync(options.Range) : target.Api.WatchAsync(options));
     }
 }

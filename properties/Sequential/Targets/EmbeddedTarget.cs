@@ -86,7 +86,7 @@ internal sealed class EmbeddedTarget(SimWorld world, SequentialCase test, ModelS
     {
         var reader = new EmbeddedReader(world, this, model, step.Borrows, usedOptions);
         Readers.Add(reader);
-        reader.Start(request);
+        reader.Start(request, step.SavesCursor);
         return Task.CompletedTask;
     }
 

@@ -30,8 +30,13 @@ internal sealed class RevisionLog
 
     public IWatchSource Open(ClientWatchOptions options, long start) => new Source(this, options, start);
 
-    public Task<RangeResponse> ReadAsync(RangeRequest request, CancellationToken cancellationToken) =>
-        Task.FromResult(new RangeResponse { Header = new ResponseHeader { Revision = Revision } });
+    /// <summary>Returns the pair only for a read at a given revision, with which a watch verifies the store.</summary>
+    public Task<RangeResponse> ReadAsync(RangeRequest request, CancellationToken cancellationToken)
+    {
+        var response = new RangeResponse { Header = new ResponseHeader { Revision = Revision } };
+        response.Kvs.Add(request.Revision > 0 ? [PairAt(request.Revision)] : Array.Empty<KeyValue>());
+        return Task.FromResult(response);
+    }
 
     private static KeyValue PairAt(long revision) => new()
     {

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Vigil.Sim.Engine;
 using Vigil.Sim.Suites;
 using Vigil.Storage;
@@ -150,6 +151,12 @@ public sealed class DamageTests
         var name = image.Names.Last(name => name.EndsWith(end, StringComparison.Ordinal));
         var bytes = image.Read(name);
         bytes[8] = (byte)(newest + 1);
+        if (name == FileNames.Identity)
+        {
+            // With the old checksum, the file would be damaged.
+            BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(28), Checksum.Of(bytes.AsSpan(0, 28)));
+        }
+
         image.Put(name, bytes);
         Assert.Contains(
             $"has format {newest + 1}, and this build reads up to {newest}: use a newer build",

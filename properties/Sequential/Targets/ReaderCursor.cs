@@ -1,0 +1,34 @@
+using Vigil.Client;
+using Vigil.Model;
+using Vigil.Sim.Harness;
+
+namespace Vigil.Properties.Sequential.Targets;
+
+/// <summary>The saved position of a reader, with the revision at which the reader expects to resume.</summary>
+internal sealed class ReaderCursor(ModelStore model)
+{
+    public const string Name = "reader";
+
+    /// <summary>The revision after the last completely processed response.</summary>
+    private long? _processed;
+
+    public IWatchCursorStore Store { get; } = new MemoryCursorStore();
+
+    /// <summary>Records that the reader requests a response, and so has processed the earlier ones.</summary>
+    public void OnRead(LibraryWatchChecker checker) =>
+        _processed = checker.IsFirstReadOwed || checker.IsCreationOwed ? _processed : checker.Watch.Next;
+
+    /// <summary>Returns the watch that unchanged options must give; null if the reader has no position yet.</summary>
+    /// <remarks>A position advances without its reader, but only over revisions that have nothing to deliver.</remarks>
+    public async Task<WatchRequest?> FindResumedAsync(LibraryWatchChecker checker)
+    {
+        if (_processed is not { } processed)
+        {
+            return null;
+        }
+
+        var saved = (await Store.LoadAsync(Name, CancellationToken.None))?.NextRevision ?? 0;
+        var skips = checker.Watch.From(processed).Undelivered(model).Any(change => change.Revision < saved);
+        return checker.ResumeFrom(saved > processed && saved <= model.State.Revision + 1 && !skips ? saved : processed);
+    }
+}
