@@ -40,7 +40,7 @@ public sealed class ReplacedEtcdTests
         Assert.Equal("w/b", Assert.Single(resumed.Events).Kv.Key.ToStringUtf8());
 
         await fleet.KillAsync(0);
-        Directory.Delete(fleet.Processes[0].DataDirectory, recursive: true);
+        Directory.Delete(fleet.Processes[0].Place.Data, recursive: true);
         await fleet.RestartAsync(0);
         await client.PutAsync(last == "delete" ? "w/c" : "w/a", "new", token);
         for (var i = 0; i < 5; i++)

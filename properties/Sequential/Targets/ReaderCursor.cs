@@ -1,6 +1,5 @@
 using Vigil.Client;
 using Vigil.Model;
-using Vigil.Sim.Harness;
 
 namespace Vigil.Properties.Sequential.Targets;
 
