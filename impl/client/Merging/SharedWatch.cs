@@ -80,7 +80,23 @@ internal sealed class SharedWatch : IWatchHealth
     public void Interrupted(Exception? cause) => ListHealth().ForEach(health => health.Interrupted(cause));
 
     /// <inheritdoc/>
-    public void Connected() => ListHealth().ForEach(static health => health.Connected());
+    /// <remarks>
+    /// The server watch has verified only its own position. A consumer that is further ahead may have lost its position
+    /// in a reset, so it must verify that position on a server watch of its own.
+    /// </remarks>
+    public void Connected()
+    {
+        List<Subscription> ahead;
+        lock (_gate)
+        {
+            ahead = _subscriptions.FindAll(subscription => subscription.Next > Next);
+            ahead.ForEach(static subscription => subscription.IsOver = true);
+            _subscriptions.RemoveAll(ahead.Contains);
+        }
+
+        ahead.ForEach(static subscription => subscription.Wake());
+        ListHealth().ForEach(static health => health.Connected());
+    }
 
     /// <summary>Delivers the server's responses until the watch ends or no consumer is left.</summary>
     public async Task RunAsync()

@@ -14,6 +14,9 @@ internal sealed class StartCheck(string name, Action<Law, string> fail)
     /// <summary>Records that the member has stopped gracefully.</summary>
     public void Stopped(ClusterNode node) => _stop = (node.Counted.Applied, node.Status.LogEnd);
 
+    /// <summary>Records that the member has another directory, whose log can end like the one that it had.</summary>
+    public void RolledBack() => _stop = default;
+
     /// <summary>Checks a member that is about to admit clients.</summary>
     /// <param name="node">The member's node.</param>
     /// <param name="recovered">What the member has read from its disk.</param>

@@ -93,7 +93,7 @@ internal sealed class WatchUser(
         return _watch?.RequestProgressAsync() ?? Task.CompletedTask;
     }
 
-    /// <summary>Disables the user's pauses.</summary>
+    /// <summary>Disables the user's pauses and restarts, so that it keeps up with its watch.</summary>
     public void Hurry() => _isHurried = true;
 
     /// <summary>Checks, long after all faults were healed, that everything was delivered.</summary>
@@ -151,7 +151,7 @@ internal sealed class WatchUser(
         await foreach (var response in watch.WithCancellation(_own.Token))
         {
             Take(response, cursor);
-            if (below("leaves", 40) == 39)
+            if (!_isHurried && below("leaves", 40) == 39)
             {
                 return true;
             }

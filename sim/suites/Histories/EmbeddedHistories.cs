@@ -58,6 +58,7 @@ internal sealed class EmbeddedHistories(SimWorld world, WorkloadRandom random) :
             await world.Delay(TimeSpan.FromSeconds(1));
         }
 
+        world.Log(EmbeddedApp.Name, _app.IsStopping ? "stops, and starts again" : "loses power, and starts again");
         _app.Crash();
         _app.Disk = disk;
         await StartAsync();

@@ -120,7 +120,9 @@ internal sealed class HistoryTest(SimWorld world, WorkloadRandom random, IHistor
             var value = _present.Contents.ContainsKey(key) && random.Chance("deletes", 25) ? null : $"{++_values}";
             OpResult result = value is null ? await store.DeleteAsync(key) : await store.PutAsync(key, value);
             world.Check(result.Revision == _present.Revision + 1, $"A write gets revision {result.Revision}.");
-            Advance(_present.After(new KeyChange(result.Revision, key, value)));
+            var change = new KeyChange(result.Revision, key, value);
+            world.Note($"has written revision {change}");
+            Advance(_present.After(change));
         }
     });
 
@@ -138,6 +140,7 @@ internal sealed class HistoryTest(SimWorld world, WorkloadRandom random, IHistor
             // A skipped revision is a valid argument, as for a compactor that remembers a lost revision.
             SetCompacted(random.OneOf("compacted", points).Revision - random.Below("less", 2));
             await host.CallAsync(store => store.CompactAsync(_compacted));
+            world.Note($"has compacted at revision {_compacted}");
         }
     }
 

@@ -105,8 +105,8 @@ internal sealed class FreshnessTest
 
     private async Task RunResetAsync()
     {
-        // A reset that keeps the cluster ID can only be detected while the revision is lower. A saved position has no
-        // cluster ID, so the same applies to it.
+        // Without epochs, a reset that keeps the cluster ID is certain to be detected only while the revision is lower.
+        // The same applies to a saved bare revision.
         var keepsClusterId = _random.Chance("keeps cluster ID", 40);
         var overtakes = !keepsClusterId && _random.Chance("overtakes", 50);
         var cluster = SimCluster.Start(_world, new(), static plan => plan with { Store = new(), Limits = new() });

@@ -1,5 +1,7 @@
 using System.IO.Compression;
 using Microsoft.Extensions.Time.Testing;
+using Vigil.Cli;
+using Vigil.Cli.Commands;
 using Vigil.Client.Hosting;
 using Vigil.Embedded;
 using Vigil.Tests.Support;
@@ -7,7 +9,7 @@ using Xunit;
 
 namespace Vigil.Tests.Impl.Released;
 
-/// <summary>The retention times and the watch positions that a released build stored are still understood.</summary>
+/// <summary>The retention times, backups and watch positions that a released build stored still open.</summary>
 [Trait("Category", "Slow")]
 public sealed class SideFileTests
 {
@@ -30,6 +32,22 @@ public sealed class SideFileTests
             data.Path, new VigilStoreOptions { RetainFor = TimeSpan.FromDays(30), TimeProvider = clock });
 
         Assert.Equal(versions, await store.GetHistoryAsync("k").CountAsync());
+    }
+
+    /// <summary>The revisions 2 to 6 put a=1, put a=2, put b=1, delete b and put a=3.</summary>
+    [Fact]
+    public async Task A_backup_is_restored_with_its_history()
+    {
+        using var folder = new TemporaryFolder();
+        var (file, data) = (Path.Combine(Folder, "backup.db"), Path.Combine(folder.Path, "data"));
+        var silent = new Terminal(Stream.Null, Stream.Null, TextWriter.Null);
+        Assert.Equal(0, await VigilCommand.RunAsync(["snapshot", "restore", file, "--data-dir", data], silent));
+
+        await using var store = await VigilStore.OpenAsync(data);
+
+        Assert.Equal(["1", "2", "3"], await store.GetHistoryAsync("a").Select(put => $"{put.Kv.Value}").ToListAsync());
+        Assert.Equal([4, 5], await store.GetHistoryAsync("b").Select(change => change.Kv.ModRevision).ToListAsync());
+        Assert.InRange((await store.PutAsync("a", "4")).Revision, 1_000_000_000, 1L << 53);
     }
 
     [Fact]

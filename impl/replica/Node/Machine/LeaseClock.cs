@@ -18,7 +18,9 @@ internal sealed class LeaseClock(TimeProvider time)
     /// <summary>The date of this clock's start. It grows when the wall clock jumps forward.</summary>
     public long Origin => Now - Uptime;
 
-    private long Uptime => time.GetElapsedTime(_start).Ticks;
+    /// <remarks>The floating-point error of <c>GetElapsedTime</c> would move the dates forward.</remarks>
+    private long Uptime =>
+        (long)((Int128)(time.GetTimestamp() - _start) * TimeSpan.TicksPerSecond / time.TimestampFrequency);
 
     /// <summary>Notes that a date has been reached, and returns the current date.</summary>
     public long Reach(long date)

@@ -103,8 +103,9 @@ internal sealed class Membership
     {
         lock (_gate)
         {
+            // A member can be removed before its entry is applied.
             _versions.Remove(id);
-            if (version > 1)
+            if (version > 1 && _members.ContainsKey(id))
             {
                 _versions[id] = version;
             }

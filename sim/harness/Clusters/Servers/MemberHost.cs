@@ -208,7 +208,11 @@ internal sealed class MemberHost : ServerHost
     public void LoseDirectory() => (_lost, Disk) = (Disk, new DiskImage(Name));
 
     /// <summary>Replaces the disk of the stopped member with an earlier copy.</summary>
-    public void RollBack(DiskImage copy) => Disk = copy;
+    public void RollBack(DiskImage copy)
+    {
+        Disk = copy;
+        _starts.RolledBack();
+    }
 
     /// <summary>Gives the stopped member its own disk again.</summary>
     public void RegainDirectory()
