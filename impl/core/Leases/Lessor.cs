@@ -327,7 +327,8 @@ public sealed class Lessor
     /// <summary>Sets the deadline of a lease. The caller holds the lock, or is the constructor.</summary>
     private void Extend(LeaseInfo lease, TimeSpan more)
     {
-        var length = (Int128)((lease.Seconds + more.TotalSeconds) * _time.TimestampFrequency);
+        var ticks = ((Int128)lease.Seconds * TimeSpan.TicksPerSecond) + more.Ticks;
+        var length = ticks * _time.TimestampFrequency / TimeSpan.TicksPerSecond;
         var deadline = long.CreateSaturating(Now() + length);
         if (_deadlines.Find(lease.Id)?.Grant > lease.Grant)
         {

@@ -34,6 +34,7 @@ internal sealed class FakeKeys(FakeHistory history, ResponseFaults trouble) : KV
             Count = pairs.Count(),
         };
         response.Kvs.Add(request.CountOnly ? [] : request.Limit > 0 ? pairs.Take((int)request.Limit) : pairs);
+        response.More = !request.CountOnly && response.Kvs.Count < response.Count;
         return response;
     }
 

@@ -201,8 +201,10 @@ internal sealed class HistoryTest(SimWorld world, WorkloadRandom random, IHistor
         point = hasUncommitted ? point.After(uncommitted) : point;
         world.Note($"the operator forces a cluster at revision {point.Revision}");
 
-        // A killed member doesn't know whether its last entries were committed.
-        await ReplaceAsync(new("", () => cluster.ForceAsync(isKilled), point, compacted, Skips: true), isKilled);
+        // The lost members may have given the survivor's uncommitted revisions to other writes. A killed member doesn't
+        // know whether its last entries were committed.
+        var replacement = new Replacement("", () => cluster.ForceAsync(isKilled), point, compacted, Skips: true);
+        await ReplaceAsync(replacement, isDoubtful: isKilled || hasUncommitted);
     }
 
     private async Task ReplaceAsync(Replacement replacement, bool isDoubtful)

@@ -32,6 +32,9 @@ internal sealed class FreshnessConsumer(SimWorld world, ConsumerKind kind, Sessi
     public bool SurvivesReset => kind is ConsumerKind.Cache or ConsumerKind.ResyncingWatch
         or ConsumerKind.Observer or ConsumerKind.ObserverWithoutLeader;
 
+    /// <summary>Whether the test has replaced the store.</summary>
+    public bool WasStoreReset { get; set; }
+
     /// <summary>Its cache; null if it has none.</summary>
     public RangeCache? Cache => _cache;
 
@@ -174,8 +177,11 @@ internal sealed class FreshnessConsumer(SimWorld world, ConsumerKind kind, Sessi
         var key = $"{_name}/{session.LeaseId}";
         var put = Keys.Put(ByteString.CopyFromUtf8(key), ByteString.CopyFromUtf8(value), lease: 0);
         await session.CommitAsync(new TxnRequest { Success = { put } }, token);
+        var wasReset = WasStoreReset;
         var stored = await session.Client.GetAsync(key, token);
-        if (stored.Kvs.SingleOrDefault()?.Value.ToStringUtf8() != value)
+
+        // Errors can delay the read until a reset has removed the write.
+        if (wasReset == WasStoreReset && stored.Kvs.SingleOrDefault()?.Value.ToStringUtf8() != value)
         {
             world.Fail(FreshnessTest.Fresh, "a commit succeeded, but the store does not have its write");
         }

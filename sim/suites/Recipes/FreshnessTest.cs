@@ -128,6 +128,7 @@ internal sealed class FreshnessTest
         await _world.Delay((1 + _random.Below("downtime", 3)) * Second);
         server.Identity = server.Identity with { ClusterId = server.Identity.ClusterId + (keepsClusterId ? 0UL : 1UL) };
         server.Restore(store);
+        _consumers.ForEach(static consumer => consumer.WasStoreReset = true);
         server.Start();
         await _world.Delay(_random.Chance("changes late", 30) ? 5 * Second : TimeSpan.Zero);
         await ChangeAsync(writer);
