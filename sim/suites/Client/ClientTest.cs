@@ -181,11 +181,30 @@ internal sealed class ClientTest
         }
 
         await CheckFastReaderAsync(client, options);
+        await _process.Spawn("progress", () => CheckEarlyProgressAsync(client));
         _watches.ForEach(watch => watch.Cancel());
         await Task.Delay(Soon, _world.Clock);
         if (_watches.Sum(watch => watch.Registrations) is > 0 and var left)
         {
             Fail($"watches have ended, but {left} registrations with their users' tokens remain");
+        }
+    }
+
+    /// <summary>Checks that a single request gets progress, although etcd ignores it during a catch-up.</summary>
+    private async Task CheckEarlyProgressAsync(VigilClient client)
+    {
+        using var timeout = new CancellationTokenSource(Soon, _process.Clock);
+        var options = ClientWatchOptions.For("unused") with { StartRevision = _servers.History.Revision };
+        var watch = client.Watch(options, timeout.Token);
+        await watch.RequestProgressAsync();
+        try
+        {
+            await using var responses = watch.GetAsyncEnumerator();
+            await responses.MoveNextAsync();
+        }
+        catch (OperationCanceledException) when (timeout.IsCancellationRequested)
+        {
+            Fail("a watch that was catching up got no response to its progress request");
         }
     }
 

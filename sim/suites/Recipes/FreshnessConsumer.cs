@@ -35,6 +35,9 @@ internal sealed class FreshnessConsumer(SimWorld world, ConsumerKind kind, Sessi
     /// <summary>Whether the test has replaced the store.</summary>
     public bool WasStoreReset { get; set; }
 
+    /// <summary>Whether the test has begun the changes. Consumers of one kind wait for the same change.</summary>
+    public bool HaveChangesBegun { get; set; }
+
     /// <summary>Its cache; null if it has none.</summary>
     public RangeCache? Cache => _cache;
 
@@ -130,10 +133,7 @@ internal sealed class FreshnessConsumer(SimWorld world, ConsumerKind kind, Sessi
     private async Task PassBarrierAsync(CancellationToken token)
     {
         await new DistributedBarrier(session, Key).WaitAsync(token);
-
-        // The event can arrive before the writer's response.
-        await world.Delay(TimeSpan.FromSeconds(1));
-        if (!_changed.Task.IsCompleted)
+        if (!HaveChangesBegun)
         {
             world.Fail(FreshnessTest.Fresh, "a waiter passed a barrier that nobody opened");
         }

@@ -211,6 +211,7 @@ internal sealed class FreshnessTest
 
     private async Task ChangeAsync(VigilClient writer)
     {
+        _consumers.ForEach(static consumer => consumer.HaveChangesBegun = true);
         foreach (var consumer in _consumers)
         {
             await consumer.ChangeAsync(writer);
