@@ -90,6 +90,7 @@ internal sealed class ClientTest
         await users;
         await CheckWatchesAsync(client, options);
         _servers.Heal();
+        await _process.Spawn("progress", () => CheckEarlyProgressAsync(client));
         var left = new ClientLeakCheck(client, _process, _servers, _world.Test, Below, Fail);
         await left.CheckAsync();
         await left.GiveUpAsync();
@@ -181,7 +182,6 @@ internal sealed class ClientTest
         }
 
         await CheckFastReaderAsync(client, options);
-        await _process.Spawn("progress", () => CheckEarlyProgressAsync(client));
         _watches.ForEach(watch => watch.Cancel());
         await Task.Delay(Soon, _world.Clock);
         if (_watches.Sum(watch => watch.Registrations) is > 0 and var left)

@@ -1,7 +1,6 @@
 using System.IO.Compression;
 using Microsoft.Extensions.Time.Testing;
 using Vigil.Cli;
-using Vigil.Cli.Commands;
 using Vigil.Client.Hosting;
 using Vigil.Embedded;
 using Vigil.Tests.Support;
