@@ -29,8 +29,8 @@ internal sealed partial record Question(
         Api.Maintenance.Descriptor, Api.Auth.Descriptor,
     ];
 
-    /// <summary>Different clusters have different ids and terms.</summary>
-    private static readonly string[] OfTheCluster = ["clusterId", "memberId", "raftTerm"];
+    /// <summary>Different clusters have different IDs and terms. Only Vigil has epochs, which etcd's clients ignore.</summary>
+    private static readonly string[] OfTheCluster = ["clusterId", "memberId", "raftTerm", "epoch"];
 
     private IReadOnlyList<string> LeftOut { get; init; } = [];
 

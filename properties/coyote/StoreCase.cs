@@ -56,7 +56,7 @@ internal sealed record StoreCase(int Before, Step[][] Tasks, uint Seed, bool IsP
         from seed in Gen.Choose(0, int.MaxValue - 1)
         from isPct in Gen.Elements(false, true)
         select new StoreCase(before, [writer, watcher, .. others], (uint)seed, isPct, Usual),
-        large => (large with { Schedules = WhileShrinking }).Smaller());
+        Shrink);
 
     /// <summary>Cases with a writer, a watcher, and two tasks that call any public member.</summary>
     public static Arbitrary<StoreCase> WithAllOperations { get; } = Arb.From(
@@ -80,6 +80,10 @@ internal sealed record StoreCase(int Before, Step[][] Tasks, uint Seed, bool IsP
 
     private static Gen<T[]> Some<T>(Gen<T> item, int least, int most) =>
         Gen.Choose(least, most).SelectMany(count => item.ArrayOf(count));
+
+    /// <summary>Tries both strategies, because one can miss a failure of a smaller case that the other finds.</summary>
+    private static IEnumerable<StoreCase> Shrink(StoreCase large) => new[] { large.IsPct, !large.IsPct }
+        .SelectMany(isPct => (large with { Schedules = WhileShrinking, IsPct = isPct }).Smaller());
 
     private static T[] Without<T>(T[] items, int index) => [.. items[..index], .. items[(index + 1)..]];
 

@@ -31,7 +31,7 @@ public sealed class RecipeProperties
     public Task RangeCache_follows_the_store_under_Coyote(SimEtcd etcd, [Keys("c/")] EtcdScript script) =>
         RangeCache_follows_the_store(etcd, script);
 
-    [EtcdProperty(Members = 3, OnMachines = true, Executions = 30)]
+    [EtcdProperty(Members = 3, OnMachines = true, Executions = 80)]
     [Trait("Category", "Slow")]
     public Task RangeCache_follows_the_store_on_machines(SimEtcd etcd, [Keys("c/")] EtcdScript script) =>
         RangeCache_follows_the_store(etcd, script);

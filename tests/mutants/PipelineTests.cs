@@ -39,6 +39,7 @@ public sealed class PipelineTests(ITestOutputHelper output)
         ["LastingFaults"] = "ForgetWhoRaisedAlarm",
         ["Overload"] = "KeepRefusedBytes",
         ["Properties"] = "NeverFlushWatch",
+        ["Histories"] = "ReuseLostRevisions",
     };
 
     private static readonly Dictionary<string, Lazy<Outcome>> Outcomes =

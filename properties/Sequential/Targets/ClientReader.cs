@@ -24,7 +24,7 @@ internal sealed class ClientReader(
 
     public Task StartAsync(WatchRequest request, bool requiresLeader, bool savesCursor)
     {
-        _cursor = savesCursor ? new(model) : null;
+        _cursor = savesCursor ? new(model, knowsIdleRevision: false) : null;
         return StartAsync(request, request.ToClient() with
         {
             RequireLeader = requiresLeader,

@@ -18,7 +18,7 @@ internal sealed class EmbeddedReader(
 
     public void Start(WatchRequest request, bool savesCursor)
     {
-        _cursor = savesCursor ? new(model) : null;
+        _cursor = savesCursor ? new(model, knowsIdleRevision: true) : null;
         var name = savesCursor ? ReaderCursor.Name : "";
         Start(request, request.ToEmbedded() with { CursorStore = _cursor?.Store, CursorName = name });
     }

@@ -4,7 +4,11 @@ using Vigil.Model;
 namespace Vigil.Properties.Sequential.Targets;
 
 /// <summary>The saved position of a reader, with the revision at which the reader expects to resume.</summary>
-internal sealed class ReaderCursor(ModelStore model)
+/// <param name="model">The store's history.</param>
+/// <param name="knowsIdleRevision">
+/// Whether the reader's checker advances while the watch is idle. The saved position does so only periodically.
+/// </param>
+internal sealed class ReaderCursor(ModelStore model, bool knowsIdleRevision)
 {
     public const string Name = "reader";
 
@@ -27,7 +31,9 @@ internal sealed class ReaderCursor(ModelStore model)
         }
 
         var saved = (await Store.LoadAsync(Name, CancellationToken.None))?.NextRevision ?? 0;
-        var skips = checker.Watch.From(processed).Undelivered(model).Any(change => change.Revision < saved);
-        return checker.ResumeFrom(saved > processed && saved <= model.State.Revision + 1 && !skips ? saved : processed);
+        var isInRange = saved > (knowsIdleRevision ? 0 : processed) && saved <= model.State.Revision + 1;
+        var (first, end) = (Math.Min(saved, processed), Math.Max(saved, processed));
+        var isEquivalent = isInRange && !checker.Watch.From(first).Undelivered(model).Any(one => one.Revision < end);
+        return checker.ResumeFrom(isEquivalent ? saved : processed);
     }
 }

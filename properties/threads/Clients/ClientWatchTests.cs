@@ -30,6 +30,7 @@ public sealed class ClientWatchTests
     public Task A_watch_misses_nothing_when_its_timers_fire() => Concurrently.Test(() => new MemberConsumers(false))
         .Operation(consumers => consumers.PutAndRequestProgressAsync()).OnThread(1)
         .Operation(Gen.Elements(125, 5_000, 10_000), (consumers, milliseconds) => consumers.Fire(milliseconds))
+        .Operation(consumers => consumers.Fire(10_000, 5_000), "CheckAndTimeOut").OnThread(2)
         .WithMaxCalls(before: 2, perThread: 3, after: 1)
         .CheckInvariantAsync(
             consumers => consumers.AssertCaughtUp(PutHistory.Of(consumers.Member.Store.CurrentRevision)));
@@ -144,7 +145,8 @@ public sealed class ClientWatchTests
             return All[0].RequestProgressAsync();
         }
 
-        public void Fire(int milliseconds) => Member.Clock.Fire(TimeSpan.FromMilliseconds(milliseconds));
+        public void Fire(params int[] milliseconds) =>
+            Array.ForEach(milliseconds, dueTime => Member.Clock.Fire(TimeSpan.FromMilliseconds(dueTime)));
 
         public void PutAndCompact()
         {

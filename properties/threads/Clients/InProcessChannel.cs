@@ -25,7 +25,8 @@ internal sealed class InProcessChannel : CallInvoker, IDisposable
         var handler = _handlers.Find<UnaryServerMethod<TRequest, TResponse>>(method);
         var response = Task.Run(
             async () => Copy(await handler(request, CreateContext(method, options, options.CancellationToken))));
-        return new(response, Task.FromResult(Metadata.Empty), () => default, () => [], () => { });
+        var ending = response.WaitAsync(options.CancellationToken);
+        return new(ending, Task.FromResult(Metadata.Empty), () => default, () => [], () => { });
     }
 
     public override AsyncDuplexStreamingCall<TRequest, TResponse> AsyncDuplexStreamingCall<TRequest, TResponse>(

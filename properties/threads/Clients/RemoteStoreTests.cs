@@ -1,5 +1,6 @@
 using Vigil.Client;
 using Vigil.Embedded;
+using Vigil.Embedded.Remote;
 using Vigil.Seams.Hosting;
 
 namespace Vigil.Properties.Threads.Clients;
@@ -21,6 +22,13 @@ public sealed class RemoteStoreTests
         .Operation(connected => connected.CountKeysAsync())
         .Operation(connected => { connected.Member.Store.Put(new("a", "x")); }, "Put")
         .WithMaxCalls(before: 0, perThread: 1, after: 0)
+        .CheckAsync();
+
+    [Simulated(Executions = 20)]
+    public Task Known_revisions_are_linearizable() => Concurrently.Test(() => new KnownRevisions())
+        .Operation(Inputs.Revisions, (known, revision) => known.Observe(new() { Revision = revision }), "Observe")
+        .Operation(Inputs.Revisions, (known, revision) => known.Reset(new() { Revision = revision }), "Reset")
+        .Operation(known => known.Latest)
         .CheckAsync();
 
     private sealed class Connected : IDisposable

@@ -108,9 +108,13 @@ internal sealed partial class EtcdTrace(IReadOnlyList<string> members)
         return message.Words is null && caller != TestExecution.Name && !members.Contains(caller);
     }
 
-    private bool IsProbe(MessageRecord request) =>
-        Decode(request) is RangeRequest { CountOnly: true, RangeEnd.IsEmpty: true } count
-        && _watched.Contains((request.From, count.Key));
+    /// <summary>Whether Vigil.Client may have sent a request to check the member of a watch.</summary>
+    private bool IsProbe(MessageRecord request) => Decode(request) switch
+    {
+        RangeRequest { CountOnly: true, RangeEnd.IsEmpty: true } count => _watched.Contains((request.From, count.Key)),
+        StatusRequest => _watched.Any(watch => watch.Client == request.From),
+        _ => false,
+    };
 
     private void AddCall(IEnumerable<MessageRecord> call)
     {
@@ -147,7 +151,7 @@ internal sealed partial class EtcdTrace(IReadOnlyList<string> members)
             return;
         }
 
-        if (content is RangeResponse && !response.IsLost && request is not null && IsProbe(request))
+        if (content is RangeResponse or StatusResponse && !response.IsLost && request is not null && IsProbe(request))
         {
             return;
         }

@@ -39,13 +39,19 @@ public sealed class EtcdMigrationTests
         var from = await FillAsync(etcd.Client, compacted, timeout.Token);
         var file = await etcd.SaveAsync();
         await CompareHashesAsync(etcd.Client, file, from, timeout.Token);
+        var last = (await etcd.Client.GetAsync("a", timeout.Token)).Header.Revision;
         var expected = await Content.OfAsync(etcd.Client, from, timeout.Token);
         var printed = await EtcdMember.RunAsync(
             "snapshot", "restore", file, "--data-dir", etcd.In("restored"), "--name", "r");
         Assert.Contains("restored to", printed, StringComparison.Ordinal);
         await using var restored = await EtcdMember.ServeAsync(etcd.In("restored"), "r", timeout.Token);
         using var client = VigilChannel.Connect(restored.Urls[0]);
-        Assert.Equal(expected, await Content.OfAsync(client, from, timeout.Token));
+        var actual = await Content.OfAsync(client, from, timeout.Token, to: last);
+
+        // The write that ends the description follows the skipped revisions.
+        var end = (await client.GetAsync("a", timeout.Token)).Header.Revision;
+        Assert.InRange(end, last + 1_000_000_000, long.MaxValue);
+        Assert.Equal(expected, actual.Replace($"{end}", $"{last + 1}", StringComparison.Ordinal));
         if (compacted != Compacted.Never)
         {
             var options = ClientWatchOptions.For(KeySelector.All) with { StartRevision = from - 1 };
