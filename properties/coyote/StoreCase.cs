@@ -87,7 +87,7 @@ internal sealed record StoreCase(int Before, Step[][] Tasks, uint Seed, bool IsP
 
     private static T[] Without<T>(T[] items, int index) => [.. items[..index], .. items[(index + 1)..]];
 
-    /// <summary>The case without a task, without the first puts, or without a step. Two tasks always remain.</summary>
+    /// <summary>The case with fewer tasks, first puts, steps or deletes. Two tasks always remain.</summary>
     private IEnumerable<StoreCase> Smaller()
     {
         for (var task = 0; task < Tasks.Length && Tasks.Length > 2; task++)
@@ -106,6 +106,13 @@ internal sealed record StoreCase(int Before, Step[][] Tasks, uint Seed, bool IsP
             {
                 var fewer = Without(Tasks[task], step);
                 yield return this with { Tasks = [.. Tasks[..task], fewer, .. Tasks[(task + 1)..]] };
+
+                // A delete needs an earlier put, so a put in its place lets the case shrink further.
+                if (Tasks[task][step] is Step.Delete delete)
+                {
+                    Step[] simpler = [.. fewer[..step], new Step.Put(delete.Key), .. fewer[step..]];
+                    yield return this with { Tasks = [.. Tasks[..task], simpler, .. Tasks[(task + 1)..]] };
+                }
             }
         }
     }

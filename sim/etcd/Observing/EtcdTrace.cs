@@ -119,13 +119,21 @@ internal sealed partial class EtcdTrace(IReadOnlyList<string> members)
     private void AddCall(IEnumerable<MessageRecord> call)
     {
         var unanswered = new Queue<MessageRecord>();
+        var hasLost = false;
         foreach (var message in call)
         {
             var content = Decode(message);
             if (!message.IsRequest)
             {
                 var isReply = content is not WatchResponse { Created: false };
-                AddResponse(isReply && unanswered.Count > 0 ? unanswered.Dequeue() : null, message, content);
+
+                // The first lost response shows that the client got none of the later events either.
+                if (isReply || !(hasLost && message.IsLost))
+                {
+                    AddResponse(isReply && unanswered.Count > 0 ? unanswered.Dequeue() : null, message, content);
+                }
+
+                hasLost |= message.IsLost;
             }
             else if (content is not (null or WatchRequest { CreateRequest: null }))
             {
