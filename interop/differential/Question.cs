@@ -29,7 +29,7 @@ internal sealed partial record Question(
         Api.Maintenance.Descriptor, Api.Auth.Descriptor,
     ];
 
-    /// <summary>Different clusters have different IDs and terms. Only Vigil has epochs, which etcd's clients ignore.</summary>
+    /// <summary>Different clusters have different IDs and terms. Only Vigil has epochs.</summary>
     private static readonly string[] OfTheCluster = ["clusterId", "memberId", "raftTerm", "epoch"];
 
     private IReadOnlyList<string> LeftOut { get; init; } = [];
