@@ -2,6 +2,7 @@ using Vigil.Properties.Support;
 using Vigil.Sim.ModelChecker;
 using Vigil.Sim.Suites;
 using Vigil.Sim.Sweeps;
+using Vigil.Sim.Testing;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -44,7 +45,7 @@ public sealed class EveryState(ITestOutputHelper output)
             Assert.Fail(LawAsserts.Failures.Report(scope, found).Report);
         }
 
-        if (result.FindFlaw(scope) is { } flaw)
+        if (result.Flaw is { } flaw)
         {
             Assert.Fail(flaw);
         }

@@ -1,3 +1,5 @@
+using Vigil.Sim.Engine;
+
 namespace Vigil.Sim.ModelChecker;
 
 /// <summary>The bounds of a state search. The search takes all actions within the bounds in every order.</summary>
@@ -8,9 +10,6 @@ internal interface IStateScope
 
     /// <summary>The bounds in words.</summary>
     string Bounds { get; }
-
-    /// <summary>The situations that a complete search must reach.</summary>
-    Situations Required { get; }
 
     /// <summary>Creates the state space, without any visited state.</summary>
     StateSpace CreateSpace();

@@ -76,3 +76,11 @@ internal enum Situations
     /// <summary>A watch continues in a store that was replaced, but has kept its position.</summary>
     KeptHistory = 1 << 22,
 }
+
+/// <summary>Names situations.</summary>
+internal static class SituationNames
+{
+    /// <summary>Returns the name of each situation of a set.</summary>
+    public static string[] Names(this Situations situations) =>
+        situations == Situations.None ? [] : $"{situations}".Split(", ");
+}

@@ -28,13 +28,21 @@ internal sealed record StateSuite() : Suite("States")
     /// <inheritdoc/>
     public override int ShrinkExecutions => 500;
 
-    /// <summary>Finds a scope by its name, including a name from <see cref="SmallScope.WithMore"/>.</summary>
+    /// <summary>Finds a scope by its name, which can end with changes of its bounds.</summary>
     /// <returns>The scope; null if there is no such scope.</returns>
-    public static IStateScope? FindScope(string name) =>
-        name.Split('+') is [var original, var more]
-        && ushort.TryParse(more, CultureInfo.InvariantCulture, out var count)
-            ? SmallScopes.Find(original)?.WithMore(count)
-            : AllScopes.FirstOrDefault(scope => scope.Name == name);
+    public static IStateScope? FindScope(string name)
+    {
+        var parts = name.Split('+');
+        return parts.Skip(1).Aggregate(AllScopes.FirstOrDefault(scope => scope.Name == parts[0]), Change);
+
+        static IStateScope? Change(IStateScope? scope, string change) => scope switch
+        {
+            SmallScope raft when ushort.TryParse(change, CultureInfo.InvariantCulture, out var more) =>
+                raft.WithMore(more),
+            WatchScope watch => WatchBound.Apply(watch, change),
+            _ => null,
+        };
+    }
 
     /// <inheritdoc/>
     public override bool HasScope(string name) => FindScope(name) is not null;

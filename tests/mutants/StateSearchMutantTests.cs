@@ -97,7 +97,7 @@ public sealed class StateSearchMutantTests
     {
         using var enabled = ActiveMutant.SwitchOn(bug);
         var scope = StateSuite.FindScope(name)!;
-        var found = scope.CreateSpace().Search(new StateSearchOptions()).Counterexample;
+        var found = scope.CreateSpace().Search(new()).Counterexample;
 
         Assert.True(found is not null, $"The scope {name} does not find {bug}.");
         var pipeline = new SuiteFailures("vigil-sim", Save: static (file, _) => file, Announce: static _ => { });

@@ -24,7 +24,7 @@ internal static class Examples
             "exhaust --scope watch-reconnect", "exhaust --scope watch-reconnect --mutant ResumeAtProgress",
             "exhaust", "exhaust --scope blocked --mutant DropWhenBlocked", "exhaust --scope put --estimate Random Urw",
             "exhaust --scope raft-crash", "exhaust --scope raft-elections --mutant SkipUpToDate",
-            "exhaust --scope raft-term --more 1",
+            "exhaust --scope raft-term --more 1", "exhaust --scope watch-reconnect --writes 4 --seconds 60",
         ],
         ["explain"] = ["explain failures/RepeatAfterSync-*.schedule.json -o page.html"],
         ["merge"] = ["merge sweeps/one --out sweeps/one/merged.json", "merge sweeps/one --partial -w json"],

@@ -40,6 +40,12 @@ internal static class ExhaustCommand
         HelpName = "count",
     };
 
+    private static readonly Option<int?> Seconds = new("--seconds")
+    {
+        Description = "The time limit of each state search. At the limit, the result shows the depth that is complete.",
+        HelpName = "seconds",
+    };
+
     private static readonly Option<int> More = new("--more")
     {
         Description = "The number of additional proposals in a Raft scope.",
@@ -74,8 +80,9 @@ internal static class ExhaustCommand
             + "A violation is saved as a shortest trace. The scopes put, compact, blocked and reconnect instead run "
             + "all interleavings of a fixed workload.")
         {
-            Only, Mutant, AllMutants, Estimates, Sample, Budget, States, More,
+            Only, Mutant, AllMutants, Estimates, Sample, Budget, States, Seconds, More,
         };
+        BoundOptions.AddTo(command, Only);
         command.Needs(Estimates, "only has an effect with --estimate.", Sample);
         command.Excludes(AllMutants, "has no effect with --mutants.", Mutant, Estimates);
         command.SetAction(parsed =>
@@ -104,9 +111,10 @@ internal static class ExhaustCommand
             }
 
             var budget = parsed.GetValue(Budget);
-            if (budget < 1 || parsed.GetValue(States) < 1 || parsed.GetValue(More) < 0)
+            if (budget < 1 || parsed.GetValue(States) < 1 || parsed.GetValue(Seconds) < 1 || parsed.GetValue(More) < 0)
             {
-                Console.Error.WriteLine("--executions and --states must be at least 1. --more must be at least 0.");
+                Console.Error.WriteLine(
+                    "--executions, --states and --seconds must be at least 1. --more must be at least 0.");
                 return ExitCodes.Unusable;
             }
 
@@ -125,13 +133,19 @@ internal static class ExhaustCommand
                 return ExitCodes.Unusable;
             }
 
-            if ((stateScopes.Count == 0 && IsGiven(parsed, States))
+            if ((stateScopes.Count == 0 && IsGiven(parsed, States, Seconds))
                 || (!stateScopes.OfType<SmallScope>().Any() && IsGiven(parsed, More))
                 || (scopes.Count == 0 && IsGiven(parsed, Estimates)))
             {
                 return SearchOptions.ReportError(
-                    $"An option doesn't apply to the scope {name}. --states applies only to state searches, --more "
-                    + "only to Raft scopes, and --estimate only to the scopes put, compact, blocked and reconnect.");
+                    $"An option doesn't apply to the scope {name}. --states and --seconds apply only to state "
+                    + "searches, --more only to Raft scopes, and --estimate only to the scopes put, compact, blocked "
+                    + "and reconnect.");
+            }
+
+            if (BoundOptions.FindError(parsed, stateScopes is [var only] ? only : null) is { } error)
+            {
+                return SearchOptions.ReportError(error);
             }
 
             var faults = mutants ?? default;
@@ -160,10 +174,13 @@ internal static class ExhaustCommand
                 }
             }
 
-            foreach (var scope in searched)
+            var time = parsed.GetValue(Seconds) is { } seconds ? TimeSpan.FromSeconds(seconds) : (TimeSpan?)null;
+            foreach (var scope in searched.TakeWhile(static _ => !Termination.Stop.IsCancellationRequested))
             {
-                var enlarged = scope is SmallScope raft ? raft.WithMore(parsed.GetValue(More)) : scope;
-                var search = new StateRun(enlarged, parsed.GetValue(States));
+                IStateScope bounded = scope is SmallScope raft
+                    ? raft.WithMore(parsed.GetValue(More))
+                    : BoundOptions.Apply(parsed, (WatchScope)scope);
+                var search = new StateRun(bounded, parsed.GetValue(States), time);
                 var bug = new ActiveMutant(ScopeBugs.Find(scope, mutant));
                 code = Math.Max(code, parsed.GetValue(AllMutants) ? search.ShowMutants() : search.Run(bug));
             }

@@ -1,5 +1,6 @@
 using Vigil.Model;
 using Vigil.Server.Mapping;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Harness;
 
 namespace Vigil.Sim.ModelChecker;
@@ -56,7 +57,7 @@ internal sealed class ModelHistory : IInterned
     {
         var next = After(kind);
         store.Apply(next.Writes[^1].Command);
-        StateViolation.Require(
+        Violations.Require(
             store.CurrentRevision == next.Revision, Law.LinearizableRevisions, "A write has the wrong revision.");
         return next;
     }

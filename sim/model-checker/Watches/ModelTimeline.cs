@@ -14,6 +14,10 @@ internal sealed class ModelTimeline : IStoreHistory
     /// <summary>The compacted revision; 0 before the first compaction.</summary>
     public int Compacted => (int)ulong.Log2(_compactions);
 
+    /// <summary>The revisions at which a compaction removes history.</summary>
+    public IEnumerable<int> Compactable =>
+        Enumerable.Range(Math.Max(2, Compacted + 1), History.Revision - Math.Max(1, Compacted));
+
     public long Revision => History.Revision;
 
     public long CompactRevision => Compacted;

@@ -1,7 +1,7 @@
 using Vigil.Core;
 using Vigil.Model;
 using Vigil.Sim.Harness;
-using static Vigil.Sim.ModelChecker.StateViolation;
+using static Vigil.Sim.ModelChecker.Violations;
 
 namespace Vigil.Sim.ModelChecker;
 
@@ -119,14 +119,14 @@ internal sealed class ModeledStore
             var expectedError = revision > 0 && revision < Model.Compacted ? StoreError.Compacted : StoreError.None;
             if (read.Error != expectedError)
             {
-                throw new StateViolationException(
+                throw Violated(
                     Law.CompactionError, $"A read at {revision} has the error {read.Error}, not {expectedError}.");
             }
 
             var pairs = read.IsOk ? read.Value.Kvs.Select(WatchMapping.ToModel).ToList() : null;
             if (pairs is not null && Difference.Of("Kvs", Model.History.ReadAll(revision), pairs) is { } wrong)
             {
-                throw new StateViolationException(Law.LinearizableRevisions, $"In a read at {revision}, {wrong}.");
+                throw Violated(Law.LinearizableRevisions, $"In a read at {revision}, {wrong}.");
             }
         }
     }

@@ -1,4 +1,5 @@
 using Vigil.Core;
+using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.ModelChecker;
 

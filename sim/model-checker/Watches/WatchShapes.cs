@@ -19,7 +19,11 @@ internal static class WatchShapes
     public static WatchRequest Between(string key, string end) => new(new KeyRange(Blob.Utf8(key), Blob.Utf8(end)));
 
     /// <summary>Describes a watch for a trace.</summary>
-    public static string Describe(this WatchRequest shape, long start) =>
-        $"watches {shape.Range} from {(start == 0 ? "now" : $"revision {start}")}"
-        + string.Concat(CSharpLiteral.Changes(shape, new WatchRequest(shape.Range)).Select(option => $", {option}"));
+    public static string Describe(this WatchRequest watch)
+    {
+        var start = watch.StartRevision;
+        var options = CSharpLiteral.Changes(watch, new WatchRequest(watch.Range) { StartRevision = start });
+        return $"watches {watch.Range} from {(start == 0 ? "now" : $"revision {start}")}"
+            + string.Concat(options.Select(static option => $", {option}"));
+    }
 }

@@ -86,7 +86,7 @@ internal sealed class CoreStream(WatchableStore store, ModelStore model, bool bo
         }
         catch (WatchViolationException violation)
         {
-            fail(Law.Of(violation.Rule), violation.Message);
+            fail(Law.Of(violation), violation.Message);
             return false;
         }
     }

@@ -24,7 +24,7 @@ internal static class CounterexampleReport
                 0, $"the state hash of {scope.Name} misses something that leads to {found.Violation}");
         }
 
-        var schedule = Schedule.Of(run, seed: 0, strategy: "BreadthFirst");
+        var schedule = Schedule.Of(run, seed: 0, Counterexample.Strategy);
         var path = failures.Save(schedule.FileName, schedule.Write());
         var report = Section("BROKEN", FailureText.Violations(run).Single())
             + "\n"

@@ -42,14 +42,14 @@ public sealed class RaftScopeTests
         var result = scope.CreateSpace().Search(new StateSearchOptions { MaxAuditedSteps = int.MaxValue });
 
         Assert.Null(result.Counterexample);
-        Assert.Null(result.FindFlaw(scope));
+        Assert.Null(result.Flaw);
         Assert.True(result.IsComplete);
     }
 
     [Fact]
     public void The_hash_includes_the_internal_state_of_nodes()
     {
-        var hasher = new HeapHasher(tracksIdentity: false);
+        var hasher = new HeapHasher(IgnoredFields.Rules, tracksIdentity: false);
         var one = Smallest[0].CreateMachine(node: 1, canCrash: false);
         var other = Smallest[0].CreateMachine(node: 1, canCrash: false);
         Assert.Equal(hasher.Hash(one.Parts), hasher.Hash(other.Parts));

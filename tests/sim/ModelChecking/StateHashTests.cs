@@ -1,3 +1,4 @@
+using Vigil.Sim.Engine;
 using Vigil.Sim.ModelChecker;
 using Xunit;
 
@@ -6,10 +7,10 @@ namespace Vigil.Tests.Sim.ModelChecking;
 /// <summary>The state hash distinguishes states that can behave differently, and its audit notices mistakes.</summary>
 public sealed class StateHashTests
 {
-    private readonly HeapHasher _hasher = new();
+    private readonly HeapHasher _hasher = new(IgnoredFields.Rules);
 
     [Fact]
-    public void Every_ignored_field_exists() => Assert.Empty(IgnoredFields.Unknown);
+    public void Every_ignored_field_exists() => Assert.Empty(IgnoredFields.Rules.UnknownFields);
 
     [Fact]
     public void Equal_graphs_have_equal_hashes_and_other_graphs_do_not()

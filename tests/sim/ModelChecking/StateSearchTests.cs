@@ -54,14 +54,14 @@ public sealed class StateSearchTests
 
     [Fact]
     public void An_endless_path_violates_liveness() =>
-        Assert.Equal(StateSpace.MaxDepth, Replay(new Graph(static state => [state + 1]), Law.Convergence).Count);
+        Assert.Equal(500, Replay(new Graph(static state => [state + 1]), Law.Convergence).Count);
 
     [Fact]
     public void A_scope_that_never_reaches_its_situation_fails()
     {
         var scope = new StreamScope("one-put", Situations.Events | Situations.FullBuffer) { Writes = 1 };
 
-        var flaw = scope.CreateSpace().Search(new()).FindFlaw(scope);
+        var flaw = scope.CreateSpace().Search(new()).Flaw;
 
         Assert.Contains("never reaches these situations: FullBuffer.", flaw, StringComparison.Ordinal);
     }
@@ -86,7 +86,7 @@ public sealed class StateSearchTests
     }
 
     /// <summary>An action is the state that it leads to.</summary>
-    private sealed class Graph(Func<int, IEnumerable<int>> fair) : StateSpace<int, int>
+    private sealed class Graph(Func<int, IEnumerable<int>> fair) : ScopeSpace<int, int>(Situations.None)
     {
         public Func<int, IEnumerable<int>> Optional { get; init; } = static _ => [];
 
@@ -107,11 +107,11 @@ public sealed class StateSearchTests
         public override int Next(in int state, int action, StateTrace? trace)
         {
             trace?.Add("graph", $"{action}");
-            StateViolation.Require(action != Forbidden, Law.Unique, "The state is forbidden.");
+            Violations.Require(action != Forbidden, Law.Unique, "The state is forbidden.");
             return action;
         }
 
         public override void CheckAtRest(in int state) =>
-            StateViolation.Require(state != Unfinished, Law.Reliable, "The state is unfinished.");
+            Violations.Require(state != Unfinished, Law.Reliable, "The state is unfinished.");
     }
 }

@@ -11,7 +11,7 @@ public sealed class WatchCheckerTests : SampleStore
 {
     [Fact]
     public void Every_rule_is_a_property() =>
-        Assert.All(Enum.GetValues<WatchRule>(), rule => Assert.Equal($"{rule}", Law.Of(rule).Name));
+        Assert.All(Enum.GetValues<WatchRule>(), rule => Assert.Contains(Law.All, law => law.Name == $"{rule}"));
 
     [Fact]
     public void A_correct_watch_violates_no_rule() =>

@@ -24,7 +24,8 @@ internal sealed record Exit(string Words, bool IsWakeUp)
     public const string OtherMode = "Machines run any code in a [Simulated] test that takes a SimWorld, and under "
         + "Schedules.CheckMachinesAsync.";
 
-    public static Exit Of(StackTrace stack, bool isTimer)
+    /// <summary>Describes why a stack has queued work or set a timer; null if no code of the test can notice.</summary>
+    public static Exit? Of(StackTrace stack, bool isTimer)
     {
         // From the innermost frame outwards: the listener, then .NET, then the code that called it.
         var methods = stack.GetFrames().Select(static frame => frame.GetMethod())
@@ -34,12 +35,19 @@ internal sealed record Exit(string Words, bool IsWakeUp)
         var where = caller is null || CodeNames.IsOfSimulation(caller) ? "Code" : CodeNames.Of(caller);
         var by = inside.Length == 0 ? "" : Name(inside[^1]);
         var isWakeUp = !isTimer && Array.Exists(inside, static method => WakeUps.Contains(method.Name));
-        return new Exit(
+
+        // A channel uses the pool to unlink a canceled call, which it would skip anyway.
+        var isCleanup = !isTimer && !isWakeUp && Array.Exists(inside, IsOfChannel)
+            && Array.Exists(inside, static method => method.DeclaringType == typeof(CancellationTokenSource));
+        return isCleanup ? null : new Exit(
             isWakeUp
                 ? $"{where} resumed on another thread after {by}. {Hint}"
                 : $"{where} leaves the simulation through {by}. {Instead(by, isTimer)}",
             isWakeUp);
     }
+
+    private static bool IsOfChannel(MethodBase method) =>
+        method.DeclaringType?.Namespace == typeof(System.Threading.Channels.Channel).Namespace;
 
     private static string Instead(string by, bool isTimer) => by switch
     {

@@ -1,4 +1,6 @@
+using System.Diagnostics;
 using System.Diagnostics.Tracing;
+using System.Runtime.CompilerServices;
 
 namespace Vigil.Sim.Engine;
 
@@ -24,6 +26,9 @@ internal sealed class Exits : EventListener
     [ThreadStatic]
     private static bool s_isHeard;
 
+    [ThreadStatic]
+    private static Action<bool>? s_onOwnExit;
+
     private Exits()
     {
     }
@@ -46,6 +51,23 @@ internal sealed class Exits : EventListener
         s_onExit = onExit;
     }
 
+    /// <summary>Runs code outside an execution, and returns how it first left this thread; null if it didn't.</summary>
+    public static Exit? Find(Action code)
+    {
+        RuntimeHelpers.RunClassConstructor(typeof(Findings).TypeHandle);
+        Exit? first = null;
+        s_onOwnExit = isTimer => first ??= Exit.Of(new StackTrace(fNeedFileInfo: false), isTimer);
+        try
+        {
+            code();
+            return first;
+        }
+        finally
+        {
+            s_onOwnExit = null;
+        }
+    }
+
     /// <inheritdoc/>
     protected override void OnEventSourceCreated(EventSource eventSource)
     {
@@ -61,7 +83,7 @@ internal sealed class Exits : EventListener
         if (eventData.EventName is Enqueued or TimerSet)
         {
             s_isHeard = true;
-            s_onExit?.Invoke(eventData.EventName == TimerSet);
+            (s_onOwnExit ?? s_onExit)?.Invoke(eventData.EventName == TimerSet);
         }
     }
 }

@@ -180,7 +180,11 @@ internal sealed class Findings(bool tracksExceptions)
             return;
         }
 
-        var exit = Exit.Of(new StackTrace(fNeedFileInfo: false), isTimer);
+        if (Exit.Of(new StackTrace(fNeedFileInfo: false), isTimer) is not { } exit)
+        {
+            return;
+        }
+
         var who = $"{lane.Process.Name}, {lane.Name}: ";
         if (exit.IsWakeUp)
         {

@@ -111,6 +111,10 @@ internal static class Watchdog
         }
     }
 
+    /// <summary>Whether the live objects of the process exceed a size. It collects garbage only near that size.</summary>
+    public static bool HeapExceeds(long bytes) =>
+        GC.GetTotalMemory(forceFullCollection: false) > bytes && GC.GetTotalMemory(forceFullCollection: true) > bytes;
+
     /// <summary>Waits in real time for something that another thread does.</summary>
     /// <remarks>
     /// The wait counts polls instead of reading a clock. On an overloaded machine, the polls are delayed as much as the

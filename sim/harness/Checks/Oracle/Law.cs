@@ -256,7 +256,8 @@ internal sealed class Law
     public string Guarantee { get; }
 
     /// <summary>Returns the property that has the name of a rule of the model's watch.</summary>
-    internal static Law Of(Model.WatchRule rule) => All.Single(law => law.Name == $"{rule}");
+    internal static Law Of(Model.WatchViolationException violation) =>
+        All.Single(law => law.Name == $"{violation.Rule}");
 
     /// <summary>Returns the name.</summary>
     public override string ToString() => Name;

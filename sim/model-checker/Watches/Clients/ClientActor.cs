@@ -2,8 +2,9 @@ using Google.Protobuf;
 using Vigil.Api;
 using Vigil.Client;
 using Vigil.Seams;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Harness;
-using static Vigil.Sim.ModelChecker.StateViolation;
+using static Vigil.Sim.ModelChecker.Violations;
 
 namespace Vigil.Sim.ModelChecker;
 
@@ -88,10 +89,10 @@ internal sealed class ClientActor : Actor<ClientAction, ClientOutput, ClientView
     }
 
     void IWatchObserver.Disbelieved(long headerRevision, IReadOnlyList<Event> events) =>
-        throw new StateViolationException(Law.Unique, "The client drops an event that the member has repeated.");
+        throw Violated(Law.Unique, "The client drops an event that the member has repeated.");
 
     void IWatchObserver.DisbelievedProgress(long revision) =>
-        throw new StateViolationException(Law.Bookmarkable, $"The client drops outdated progress at {revision}.");
+        throw Violated(Law.Bookmarkable, $"The client drops outdated progress at {revision}.");
 
     private void Begin(ClientAction input)
     {

@@ -36,7 +36,7 @@ internal sealed class ClientCalls(Action<int, IMessage> onSent, Action<int, Memb
     {
         // Unary calls count down, so that they don't change the numbers of streams and thereby multiply the states.
         var index = method.Type == MethodType.Unary ? Array.LastIndexOf(_open, null) : Array.IndexOf(_open, null);
-        StateViolation.Require(index >= 0, Law.NoLeak, "The client has more open calls than a state can hold.");
+        Violations.Require(index >= 0, Law.NoLeak, "The client has more open calls than a state can hold.");
         var call = _open[index] = new Call(this, index, member);
         call.CloseOn(cancellationToken);
         return call;

@@ -1,3 +1,5 @@
+using Vigil.Sim.Engine;
+
 namespace Vigil.Sim.ModelChecker;
 
 /// <summary>The bounds of a search of the real client, watch service and store, with connections that break.</summary>

@@ -1,3 +1,4 @@
+using Vigil.Sim.Engine;
 using static Vigil.Sim.ModelChecker.ClientActionKind;
 using static Vigil.Sim.ModelChecker.MemberRole;
 using static Vigil.Sim.ModelChecker.MessageTable;
@@ -9,7 +10,7 @@ namespace Vigil.Sim.ModelChecker;
 /// A call keeps its messages in order. A sender runs only when the client has read its earlier responses, so a slow
 /// consumer fills the store's buffers. Both members are states of the same component.
 /// </remarks>
-internal sealed class ClientSpace : StateSpace<ClientState, ClientAction>
+internal sealed class ClientSpace : ScopeSpace<ClientState, ClientAction>
 {
     private static readonly ResetKind[] ResetKinds = Enum.GetValues<ResetKind>();
 
@@ -21,12 +22,13 @@ internal sealed class ClientSpace : StateSpace<ClientState, ClientAction>
 
     /// <summary>Creates the state space of a scope.</summary>
     public ClientSpace(ClientScope scope)
+        : base(scope.Required)
     {
         var empty = new ModelHistory();
         _scope = scope;
         _oracle = new ConsumerOracle(scope, _messages);
-        _client = new(() => new ClientActor(scope, _messages), new HeapHasher());
-        _member = new(() => new MemberActor(scope, empty, _messages), new HeapHasher());
+        _client = new(() => new ClientActor(scope, _messages), new HeapHasher(IgnoredFields.Rules));
+        _member = new(() => new MemberActor(scope, empty, _messages), new HeapHasher(IgnoredFields.Rules));
     }
 
     /// <inheritdoc/>
@@ -72,7 +74,7 @@ internal sealed class ClientSpace : StateSpace<ClientState, ClientAction>
             AddIf(_scope.CanWrite(leader.History, kind), Write, (int)Leader, (int)kind);
         }
 
-        for (var revision = Math.Max(2, leader.Compacted + 1); revision <= leader.History.Revision; revision++)
+        foreach (var revision in leader.Store.Compactable)
         {
             AddIf(state.Count(Compact) < _scope.Compactions, Compact, (int)Leader, revision);
         }
@@ -148,7 +150,7 @@ internal sealed class ClientSpace : StateSpace<ClientState, ClientAction>
         for (var consumer = 0; consumer < state.Count(Watch); consumer++)
         {
             var isLost = state.IsLostIn(state.Count(Reset), state.Consumers[consumer]);
-            StateViolation.Require(!isLost, Harness.Law.Reliable, "A consumer is never told of a reset.");
+            Violations.Require(!isLost, Harness.Law.Reliable, "A consumer is never told of a reset.");
             _oracle.CheckAtRest(state.Consumers[consumer], consumer, ViewOf(state, Leader));
         }
     }

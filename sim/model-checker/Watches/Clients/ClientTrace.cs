@@ -38,7 +38,7 @@ internal sealed class ClientTrace(StateTrace trace, ClientScope scope, MessageTa
             Deliver => $"receives {OnCall(input.Argument, input.Target)}",
             Break => $"{TraceLine.Fault}call {input.Target} breaks",
             FireTimer => "ends its backoff",
-            Watch => scope.Consumers[input.Target].Describe(input.Argument),
+            Watch => (scope.Consumers[input.Target] with { StartRevision = input.Argument }).Describe(),
             Pull => "asks for the next response",
             RequestProgress => "requests progress",
             Cancel => "cancels its watch",

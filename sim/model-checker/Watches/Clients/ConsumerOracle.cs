@@ -1,6 +1,6 @@
 using Vigil.Model;
 using Vigil.Sim.Harness;
-using static Vigil.Sim.ModelChecker.StateViolation;
+using static Vigil.Sim.ModelChecker.Violations;
 
 namespace Vigil.Sim.ModelChecker;
 
@@ -120,7 +120,7 @@ internal sealed class ConsumerOracle(ClientScope scope, MessageTable messages)
         CheckerOf(consumer, index).Idle(leader.Store);
         if (consumer.IsOwedProgress)
         {
-            throw new StateViolationException(
+            throw Violated(
                 Law.ProgressNotified, $"Consumer {index} never gets a response to its progress request.");
         }
     }

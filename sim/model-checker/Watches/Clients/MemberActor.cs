@@ -2,8 +2,9 @@ using Vigil.Api;
 using Vigil.Replica;
 using Vigil.Seams;
 using Vigil.Server;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Harness;
-using static Vigil.Sim.ModelChecker.StateViolation;
+using static Vigil.Sim.ModelChecker.Violations;
 
 namespace Vigil.Sim.ModelChecker;
 
@@ -75,7 +76,7 @@ internal sealed class MemberActor : Actor<ClientAction, int, MemberView>
         var isIdle = Array.TrueForAll(_sessions, static session => session is null);
         if (isIdle && RetentionCheck.FindRetained(_store.Real) is [var retained, ..])
         {
-            throw new StateViolationException(Law.NoLeak, $"A member without calls has not emptied {retained}.");
+            throw Violated(Law.NoLeak, $"A member without calls has not emptied {retained}.");
         }
 
         var sessions = Array.ConvertAll(_sessions, static session => session?.View);

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.ModelChecker;
 

@@ -1,3 +1,5 @@
+using Vigil.Sim.Engine;
+
 namespace Vigil.Sim.ModelChecker;
 
 /// <summary>The bounds of a search of the real store, with one stream that has several watches.</summary>
@@ -26,7 +28,7 @@ internal sealed record StreamScope(string Name, Situations Required) : WatchScop
     public bool HasPreemptions { get; init; }
 
     /// <inheritdoc/>
-    public override StateSpace CreateSpace() => new StreamSpace(this);
+    public override StateSpace CreateSpace() => new StreamSearch(this).Declare().CreateSpace();
 
     /// <inheritdoc/>
     protected override string[] DescribeOwnBounds() =>

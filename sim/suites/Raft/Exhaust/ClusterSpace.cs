@@ -6,7 +6,7 @@ namespace Vigil.Sim.Suites;
 
 /// <summary>The states of a small cluster of real Raft nodes. Each script has its own initial state.</summary>
 /// <remarks>Every event of a script happens as long as it is enabled, so all actions are fair.</remarks>
-internal sealed class ClusterSpace(SmallScope scope) : StateSpace<ClusterState, ClusterAction>
+internal sealed class ClusterSpace(SmallScope scope) : ScopeSpace<ClusterState, ClusterAction>(scope.Required)
 {
     private readonly RaftMessages _messages = new(scope.Overtakes);
     private readonly Dictionary<(int Node, bool CanCrash), Component<NodeInput, NodeOutput, PastActions>> _nodes = [];
@@ -203,5 +203,6 @@ internal sealed class ClusterSpace(SmallScope scope) : StateSpace<ClusterState, 
 
     private Component<NodeInput, NodeOutput, PastActions> AddComponent(int node, bool canCrash) =>
         _nodes[(node, canCrash)] = new(
-            () => new NodeActor(scope.CreateMachine(node, canCrash), _messages), new HeapHasher(tracksIdentity: false));
+            () => new NodeActor(scope.CreateMachine(node, canCrash), _messages),
+            new HeapHasher(IgnoredFields.Rules, tracksIdentity: false));
 }

@@ -1,4 +1,5 @@
 using Vigil.Raft;
+using Vigil.Sim.Engine;
 using Vigil.Sim.ModelChecker;
 
 namespace Vigil.Sim.Suites;
@@ -7,7 +8,7 @@ namespace Vigil.Sim.Suites;
 /// <param name="overtakes">See <see cref="SmallScope.Overtakes"/>.</param>
 internal sealed class RaftMessages(bool overtakes)
 {
-    private readonly HeapHasher _hasher = new(tracksIdentity: false);
+    private readonly HeapHasher _hasher = new(IgnoredFields.Rules, tracksIdentity: false);
     private readonly StateNumbers _numbers = new();
     private readonly List<(Message Message, ulong Hash)> _messages = [];
 

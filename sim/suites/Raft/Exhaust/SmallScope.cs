@@ -1,4 +1,5 @@
 using Vigil.Raft;
+using Vigil.Sim.Engine;
 using Vigil.Sim.ModelChecker;
 
 namespace Vigil.Sim.Suites;
@@ -38,7 +39,7 @@ internal sealed record SmallScope(string Name, string Bounds, IReadOnlyList<Smal
     /// <summary>All nodes.</summary>
     public int Nodes => Founders + Spares;
 
-    /// <inheritdoc/>
+    /// <summary>The situations that a complete search must reach.</summary>
     public Situations Required => Situations.Election | Situations.Commit
         | (Scripts.Any(static script => script.Crashes > 0) ? Situations.Crash : Situations.None)
         | (Scripts.Any(static script => script.CutNode > 0) ? Situations.LostMessage : Situations.None)

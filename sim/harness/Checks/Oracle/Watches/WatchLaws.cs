@@ -82,7 +82,7 @@ internal static class WatchLaws
         ExecutionHistory history,
         CertifiedOrder order)
     {
-        var (law, problem, missing) = (Law.Of(violation.Rule), violation.Problem, violation.Missing);
+        var (law, problem, missing) = (Law.Of(violation), violation.Problem, violation.Missing);
         if (violation.Unexpected is { } early)
         {
             var later = watch.Items.OfType<WatchEvents>().Where(one => one.Seq > item?.Seq);

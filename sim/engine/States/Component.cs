@@ -1,7 +1,4 @@
-using Vigil.Sim.Engine;
-using Vigil.Sim.Harness;
-
-namespace Vigil.Sim.ModelChecker;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Numbers the states of an actor, and caches its steps. The initial state has the number 0.</summary>
 /// <remarks>
@@ -33,7 +30,7 @@ internal sealed class Component<TInput, TOutput, TView> : IComponent
     public TView this[int state] => _states[state].View;
 
     /// <summary>Returns the state after an input, and the outputs of that input.</summary>
-    /// <exception cref="StateViolationException">A check failed, or the real code threw an exception.</exception>
+    /// <remarks>A failed check and an exception of the real code both end the call with an exception.</remarks>
     public (int Next, TOutput[] Outputs) Step(int state, TInput input)
     {
         if (!_steps.TryGetValue((state, input), out var step))
@@ -77,9 +74,9 @@ internal sealed class Component<TInput, TOutput, TView> : IComponent
                 : next != expected.Next ? "leads to a different state."
                 : null;
         }
-        catch (Exception thrown) when (StateViolation.Of(thrown) is { } violation)
+        catch (Exception thrown) when (StateSpace.IsFailure(thrown))
         {
-            return $"violates {violation}";
+            return $"fails: {thrown.Message}";
         }
     }
 
@@ -93,10 +90,6 @@ internal sealed class Component<TInput, TOutput, TView> : IComponent
             actor.Apply(path.Last);
             actor.Outputs = null;
             return (addsState ? NumberOf(actor, path) : _numbers.Find(_hasher.Hash(actor.State)), [.. outputs]);
-        }
-        catch (Exception thrown) when (StateViolation.Of(thrown) is null && thrown is not OutOfMemoryException)
-        {
-            throw new StateViolationException(Law.InvariantHeld, ExceptionText.Of(thrown));
         }
         finally
         {

@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
-using Vigil.Sim.Engine;
 
-namespace Vigil.Sim.ModelChecker;
+namespace Vigil.Sim.Engine;
 
 /// <summary>A 64-bit hash of a sequence of numbers, which is the same in every process.</summary>
 internal static class Hash64

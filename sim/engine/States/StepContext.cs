@@ -1,6 +1,6 @@
 using Vigil.Seams;
 
-namespace Vigil.Sim.ModelChecker;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Keeps the continuations of async code until an action runs them. They are part of the state.</summary>
 internal sealed class StepContext : SynchronizationContext, IControlledContext, ISpawner
@@ -8,17 +8,20 @@ internal sealed class StepContext : SynchronizationContext, IControlledContext, 
     /// <summary>Code that continues this often without an input is in an endless loop.</summary>
     private const int MaxContinuations = 10_000;
 
-    private readonly Queue<(SendOrPostCallback Callback, object? State)> _pending = [];
+    private readonly List<(SendOrPostCallback Callback, object? State)> _pending = [];
     private readonly TrackedTasks _tracked = [];
 
     /// <summary>Whether a continuation can run.</summary>
     public bool HasWork => _pending.Count > 0;
 
+    /// <summary>The number of continuations that can run.</summary>
+    public int Pending => _pending.Count;
+
     /// <summary>Whether all tracked tasks have ended.</summary>
     public bool IsFinished => _tracked.Count == 0;
 
     /// <inheritdoc/>
-    public override void Post(SendOrPostCallback d, object? state) => _pending.Enqueue((d, state));
+    public override void Post(SendOrPostCallback d, object? state) => _pending.Add((d, state));
 
     /// <inheritdoc/>
     public Task Spawn(string name, Func<Task> body)
@@ -58,8 +61,11 @@ internal sealed class StepContext : SynchronizationContext, IControlledContext, 
         }
     }
 
-    /// <summary>Runs the oldest continuation.</summary>
-    public void RunNext() => Run(ContinueOldest);
+    /// <summary>Runs a continuation, by its index from the oldest.</summary>
+    public void RunNext(int index = 0) => Run(() => Continue(index));
+
+    /// <summary>Returns the async method that a continuation resumes; empty if it resumes none.</summary>
+    public string NameOf(int index) => CodeNames.OfContinuation(_pending[index].State);
 
     /// <summary>Runs code, and then runs continuations until every task waits for an input.</summary>
     public void RunUntilIdle(Action code) => Run(() =>
@@ -68,13 +74,14 @@ internal sealed class StepContext : SynchronizationContext, IControlledContext, 
         for (var count = 0; HasWork; count++)
         {
             Invariant.Holds(count < MaxContinuations, "Async code keeps running without an input.");
-            ContinueOldest();
+            Continue(index: 0);
         }
     });
 
-    private void ContinueOldest()
+    private void Continue(int index)
     {
-        var (callback, state) = _pending.Dequeue();
+        var (callback, state) = _pending[index];
+        _pending.RemoveAt(index);
         callback(state);
     }
 

@@ -1,6 +1,6 @@
 using Vigil.Seams;
 
-namespace Vigil.Sim.ModelChecker;
+namespace Vigil.Sim.Engine;
 
 /// <summary>A clock on which any pending timer can fire next. Time would make almost all states differ.</summary>
 internal sealed class TimelessClock : TimeProvider
@@ -32,15 +32,21 @@ internal sealed class TimelessClock : TimeProvider
 
     private sealed class PendingTimer(List<PendingTimer> pending, TimerCallback callback, object? state) : ITimer
     {
+        private bool _isPeriodic;
+
         public void Fire()
         {
-            pending.Remove(this);
+            if (!_isPeriodic)
+            {
+                pending.Remove(this);
+            }
+
             callback(state);
         }
 
         public bool Change(TimeSpan dueTime, TimeSpan period)
         {
-            Invariant.Holds(period <= TimeSpan.Zero, "A periodic timer would keep the system from coming to rest.");
+            _isPeriodic = period > TimeSpan.Zero;
             pending.Remove(this);
             if (dueTime != Timeout.InfiniteTimeSpan)
             {

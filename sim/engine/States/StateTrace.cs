@@ -1,9 +1,8 @@
-using Vigil.Sim.Engine;
-
-namespace Vigil.Sim.ModelChecker;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Describes the actions of a path, and their effects.</summary>
-internal sealed class StateTrace
+/// <param name="onLine">Also receives each line; null for no callback.</param>
+internal sealed class StateTrace(Action<string, string>? onLine = null)
 {
     private readonly List<TraceLine> _lines = [];
     private int _choices;
@@ -23,8 +22,12 @@ internal sealed class StateTrace
     }
 
     /// <summary>Adds a line.</summary>
-    public void Add(string who, string what) => _lines.Add(new TraceLine(At: null, who, what)
+    public void Add(string who, string what)
     {
-        Place = new LogPlace { Order = _lines.Count, Choices = _choices },
-    });
+        onLine?.Invoke(who, what);
+        _lines.Add(new TraceLine(At: null, who, what)
+        {
+            Place = new LogPlace { Order = _lines.Count, Choices = _choices },
+        });
+    }
 }

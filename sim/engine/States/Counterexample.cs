@@ -1,6 +1,4 @@
-using Vigil.Sim.Engine;
-
-namespace Vigil.Sim.ModelChecker;
+namespace Vigil.Sim.Engine;
 
 /// <summary>A path to a violation.</summary>
 /// <param name="Violation">The violation.</param>
@@ -8,6 +6,9 @@ namespace Vigil.Sim.ModelChecker;
 /// <param name="Steps">The number of actions on the path.</param>
 internal sealed record Counterexample(StateViolation Violation, IReadOnlyList<Choice> Choices, int Steps)
 {
+    /// <summary>The name of the search in schedule files.</summary>
+    public const string Strategy = "BreadthFirst";
+
     private const string Site = "states.action";
 
     /// <summary>Chooses an initial state or an action, by its index.</summary>

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Vigil.Sim.ModelChecker;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Numbers the hashes of states from 0, in the order of their discovery.</summary>
 /// <remarks>A table with linear probing. A slot takes 12 bytes, where a dictionary takes 28.</remarks>

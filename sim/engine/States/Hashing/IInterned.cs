@@ -1,4 +1,4 @@
-namespace Vigil.Sim.ModelChecker;
+namespace Vigil.Sim.Engine;
 
 /// <summary>An object that a number describes. Only that number is hashed.</summary>
 internal interface IInterned

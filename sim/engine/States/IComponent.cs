@@ -1,4 +1,4 @@
-namespace Vigil.Sim.ModelChecker;
+namespace Vigil.Sim.Engine;
 
 /// <summary>A part of a system that has its own states, and runs real code to get from one state to the next.</summary>
 internal interface IComponent

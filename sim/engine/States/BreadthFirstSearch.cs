@@ -1,18 +1,20 @@
 using System.Runtime.InteropServices;
 using Vigil.Seams;
-using Vigil.Sim.Engine;
+using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.ModelChecker;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Searches a state space breadth first, so that a counterexample is as short as possible.</summary>
 /// <remarks>
 /// States are numbered in the order of their discovery, which is also the order of their expansion. Only two levels of
 /// states are in memory. An earlier state leaves only its hash, its parent and its fair transitions.
 /// </remarks>
-internal sealed class StateSearch<TState, TAction>(StateSpace<TState, TAction> space, StateSearchOptions options)
+internal sealed class BreadthFirstSearch<TState, TAction>(StateSpace<TState, TAction> space, StateSearchOptions options)
 {
-    private const int ProgressInterval = 4096;
+    /// <summary>The number of expanded states between two looks at the clock and the heap.</summary>
+    private const int CheckInterval = 64;
 
+    private readonly long _start = Watchdog.RealClock.GetTimestamp();
     private readonly StateNumbers _numbers = new();
     private readonly StateGraph _graph = new();
     private readonly List<TAction> _actions = [];
@@ -21,6 +23,7 @@ internal sealed class StateSearch<TState, TAction>(StateSpace<TState, TAction> s
     private long _transitions;
     private int _expanded;
     private int _depth = -1;
+    private StateSearchLimit _limit;
     private Failure? _failure;
 
     /// <summary>Runs the search. Call this method once.</summary>
@@ -34,29 +37,50 @@ internal sealed class StateSearch<TState, TAction>(StateSpace<TState, TAction> s
 
     private StateSearchResult Search()
     {
-        foreach (var initial in space.InitialStates)
+        try
         {
-            Discover(initial, StateGraph.NoParent);
+            DiscoverInitialStates();
+            ExpandLevels();
+            (_level, _nextLevel) = ([], []);
+            _failure ??= FindCycle();
+        }
+        catch (OutOfMemoryException)
+        {
+            (_level, _nextLevel, _limit) = ([], [], StateSearchLimit.Memory);
         }
 
-        ExpandLevels();
-        if (_failure is null && _graph.FindPathAroundFairCycle() is { } lasso)
+        var isAudited = _failure is null && _limit != StateSearchLimit.Memory;
+        return new StateSearchResult
         {
-            _failure = new Failure(StateViolation.Cycle, lasso);
-        }
-
-        return new StateSearchResult(_numbers.Count, _transitions, _depth, space.Reached)
-        {
-            IsComplete = _failure is null && _expanded == _numbers.Count,
+            States = _numbers.Count,
+            Transitions = _transitions,
+            Depth = Math.Max(0, _depth),
+            Limit = _failure is null ? _limit : StateSearchLimit.None,
             Counterexample = _failure is null ? null : Retrace(_failure),
+            Unreached = space.Unreached,
             ComponentSteps = space.Components.Sum(static component => component.Steps),
-            Audit = _failure is null ? HashAudit.Of(space.Components, options.MaxAuditedSteps) : default,
+            Audit = isAudited ? HashAudit.Of(space.Components, options.MaxAuditedSteps) : default,
         };
+    }
+
+    private void DiscoverInitialStates()
+    {
+        try
+        {
+            foreach (var initial in space.InitialStates)
+            {
+                Discover(initial, StateGraph.NoParent);
+            }
+        }
+        catch (Exception thrown) when (StateSpace.IsFailure(thrown))
+        {
+            _failure = new Failure(space.Describe(thrown), Path: []);
+        }
     }
 
     private void ExpandLevels()
     {
-        while (_nextLevel.Count > 0 && _failure is null && _numbers.Count <= options.MaxStates)
+        while (_nextLevel.Count > 0 && _failure is null && _limit == StateSearchLimit.None)
         {
             (_level, _nextLevel) = (_nextLevel, _level);
             _nextLevel.Clear();
@@ -67,24 +91,41 @@ internal sealed class StateSearch<TState, TAction>(StateSpace<TState, TAction> s
 
     private void ExpandLevel()
     {
-        if (_depth == StateSpace.MaxDepth)
+        if (_depth == space.MaxDepth)
         {
-            _failure = new Failure(StateViolation.Endless, _graph.PathTo(_expanded));
+            _failure = new Failure(space.Endless, _graph.PathTo(_expanded));
             return;
         }
 
         foreach (ref readonly var state in CollectionsMarshal.AsSpan(_level))
         {
-            if (_numbers.Count > options.MaxStates || !TryExpand(state))
+            _limit = _failure is null ? FindLimit() : StateSearchLimit.None;
+            if (_limit != StateSearchLimit.None || !TryExpand(state))
             {
                 return;
             }
 
-            if (++_expanded % ProgressInterval == 0)
-            {
-                options.OnProgress?.Invoke(_numbers.Count);
-            }
+            _expanded++;
         }
+    }
+
+    private StateSearchLimit FindLimit()
+    {
+        if (_numbers.Count > options.MaxStates)
+        {
+            return StateSearchLimit.States;
+        }
+
+        if (_expanded % CheckInterval != 0)
+        {
+            return StateSearchLimit.None;
+        }
+
+        options.OnProgress?.Invoke(_numbers.Count);
+        return options.Stop.IsCancellationRequested ? StateSearchLimit.Stop
+            : Watchdog.RealClock.GetElapsedTime(_start) >= options.Time ? StateSearchLimit.Time
+            : Watchdog.HeapExceeds(options.MaxHeapBytes) ? StateSearchLimit.Memory
+            : StateSearchLimit.None;
     }
 
     /// <returns>False if the state itself violates a property.</returns>
@@ -95,9 +136,9 @@ internal sealed class StateSearch<TState, TAction>(StateSpace<TState, TAction> s
         {
             fairCount = space.Expand(state, _actions);
         }
-        catch (Exception thrown) when (StateViolation.Of(thrown) is { } violation)
+        catch (Exception thrown) when (StateSpace.IsFailure(thrown))
         {
-            _failure = new Failure(violation, _graph.PathTo(_expanded));
+            _failure = new Failure(space.Describe(thrown), _graph.PathTo(_expanded));
             return false;
         }
 
@@ -107,7 +148,7 @@ internal sealed class StateSearch<TState, TAction>(StateSpace<TState, TAction> s
             Take(state, index, isFair: index < fairCount);
         }
 
-        _graph.EndExpansion();
+        _graph.EndExpansion(space.HasGoals ? space.UnmetGoals(state) : null);
         return true;
     }
 
@@ -122,9 +163,9 @@ internal sealed class StateSearch<TState, TAction>(StateSpace<TState, TAction> s
                 _graph.AddFairTransition(next);
             }
         }
-        catch (Exception thrown) when (StateViolation.Of(thrown) is { } violation)
+        catch (Exception thrown) when (StateSpace.IsFailure(thrown))
         {
-            _failure = new Failure(violation, _graph.PathTo(_expanded), (index, _actions.Count));
+            _failure = new Failure(space.Describe(thrown), _graph.PathTo(_expanded), (index, _actions.Count));
         }
     }
 
@@ -139,9 +180,19 @@ internal sealed class StateSearch<TState, TAction>(StateSpace<TState, TAction> s
         return number;
     }
 
+    private Failure? FindCycle() =>
+        (space.MustRest ? _graph.FindPathAroundFairCycle() : _graph.FindPathAwayFromGoal()) is { } lasso
+            ? new Failure(Violation: null, lasso)
+            : null;
+
     /// <summary>Finds the actions between the states of a path, which the search did not keep.</summary>
     private Counterexample Retrace(Failure failure)
     {
+        if (failure is { Path: [], Violation: { } initial })
+        {
+            return new Counterexample(initial, Choices: [], Steps: 0);
+        }
+
         var (index, state) = Find(failure.Path[0], space.InitialStates);
         var steps = new List<(int Index, int Count)> { (index, space.InitialStates.Count) };
         foreach (var number in failure.Path.Skip(1))
@@ -152,12 +203,16 @@ internal sealed class StateSearch<TState, TAction>(StateSpace<TState, TAction> s
             steps.Add((index, _actions.Count));
         }
 
-        return Counterexample.Of(failure.Violation, failure.LastAction is { } last ? [.. steps, last] : steps);
+        var violation = failure.Violation ?? space.CheckCycle(state) ?? throw Invariant.Unreachable("No violation.");
+        return Counterexample.Of(violation, failure.LastAction is { } last ? [.. steps, last] : steps);
     }
 
     private (int Index, TState State) Find(int number, IEnumerable<TState> candidates) =>
         candidates.Index().First(candidate => _numbers.Find(space.Hash(candidate.Item)) == number);
 
     /// <summary>A violation in the last state of a path, or in an action of that state.</summary>
-    private sealed record Failure(StateViolation Violation, List<int> Path, (int Index, int Count)? LastAction = null);
+    /// <param name="Violation">The violation; null if the path ends in a cycle that is the violation.</param>
+    /// <param name="Path">The numbers of the states; empty if no initial state could be created.</param>
+    /// <param name="LastAction">The index of the failing action, and the number of actions.</param>
+    private sealed record Failure(StateViolation? Violation, List<int> Path, (int Index, int Count)? LastAction = null);
 }

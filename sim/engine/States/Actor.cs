@@ -1,4 +1,4 @@
-namespace Vigil.Sim.ModelChecker;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Real code whose state is a function of its inputs so far. See <see cref="Component{I, O, V}"/>.</summary>
 /// <typeparam name="TInput">An input.</typeparam>

@@ -1,18 +1,18 @@
 using System.Runtime.InteropServices;
-using Vigil.Core;
 
-namespace Vigil.Sim.ModelChecker;
+namespace Vigil.Sim.Engine;
 
 /// <summary>Hashes everything that is reachable from an object, including suspended async methods.</summary>
 /// <remarks>
-/// Every field counts unless <see cref="IgnoredFields"/> lists it, so a new field needs no change here. Objects are
+/// Every field counts unless a rule leaves it out, so a new field needs no change here. Objects are
 /// numbered in the order of the visit, so the hash doesn't depend on their addresses. Not thread-safe.
 /// </remarks>
+/// <param name="rules">What to leave out, and how to hash special types.</param>
 /// <param name="tracksIdentity">
 /// Whether two references to one object differ from references to two equal objects. Use false only for a graph that
 /// has no cycle and shares only immutable objects.
 /// </param>
-internal sealed class HeapHasher(bool tracksIdentity = true)
+internal sealed class HeapHasher(HashRules rules, bool tracksIdentity = true)
 {
     private const long Null = -1;
 
@@ -36,12 +36,6 @@ internal sealed class HeapHasher(bool tracksIdentity = true)
     public void AddSpan<T>(ReadOnlySpan<T> items)
         where T : struct => _hash = Hash64.Append(_hash, items);
 
-    /// <summary>Adds a key or a value, without the rest of the array that holds it.</summary>
-    public void AddBytes(Bytes bytes) => AddSpan(bytes.Span);
-
-    /// <inheritdoc cref="AddBytes"/>
-    public void AddMemory(ReadOnlyMemory<byte> bytes) => AddSpan(bytes.Span);
-
     /// <summary>Adds an object and everything that it refers to.</summary>
     public void AddObject(object? item)
     {
@@ -54,7 +48,7 @@ internal sealed class HeapHasher(bool tracksIdentity = true)
         var handle = Type.GetTypeHandle(item).Value;
         if (!_types.TryGetValue(handle, out var type))
         {
-            _types[handle] = type = TypeHasher.Of(item.GetType());
+            _types[handle] = type = rules.HasherOf(item.GetType());
         }
 
         if (tracksIdentity && type.HasIdentity)

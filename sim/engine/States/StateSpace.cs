@@ -1,34 +1,52 @@
-using Vigil.Sim.Engine;
+using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.ModelChecker;
+namespace Vigil.Sim.Engine;
 
 /// <summary>The states of a system, and the actions that lead from one state to the next. Not thread-safe.</summary>
 internal abstract class StateSpace
 {
-    /// <summary>A trace with this many actions counts as endless. Correct code needs far fewer actions.</summary>
-    public const int MaxDepth = 500;
+    /// <summary>The message for fair actions that lead back to an earlier state.</summary>
+    protected const string Cycle = "The last steps return to an earlier state, so they can repeat forever.";
 
-    /// <summary>The situations that have occurred in any state or transition so far.</summary>
-    public Situations Reached { get; protected set; }
+    /// <summary>A path with this many actions counts as endless.</summary>
+    public abstract int MaxDepth { get; }
 
     /// <summary>The components that run the real code.</summary>
     public abstract IReadOnlyList<IComponent> Components { get; }
 
-    /// <summary>Visits every state once, up to the first violation.</summary>
+    /// <summary>The required situations that haven't occurred in any state or transition so far.</summary>
+    public virtual IReadOnlyList<string> Unreached => [];
+
+    /// <summary>Whether every cycle of fair actions violates liveness.</summary>
+    public virtual bool MustRest => true;
+
+    /// <summary>Whether states have goals. See <see cref="StateSpace{TState, TAction}.UnmetGoals"/>.</summary>
+    public virtual bool HasGoals => false;
+
+    /// <summary>The violation of a path that has reached <see cref="MaxDepth"/>.</summary>
+    public abstract StateViolation Endless { get; }
+
+    /// <summary>Whether an exception comes from the system or its checks, instead of from the search.</summary>
+    public static bool IsFailure(Exception thrown) => thrown is not (OutOfMemoryException or ReplayDivergedException);
+
+    /// <summary>Returns the violation that an exception of an action or a check shows.</summary>
+    public abstract StateViolation Describe(Exception thrown);
+
+    /// <summary>Visits every state once, up to the first violation or limit.</summary>
     public abstract StateSearchResult Search(StateSearchOptions options);
 
     /// <summary>Follows one path, with the same checks as the search.</summary>
     /// <param name="choices">Selects the initial state and each action.</param>
     /// <param name="trace">Receives the actions and their effects.</param>
-    /// <returns>The violation that ended the path; null if no action was left.</returns>
+    /// <returns>The violation that ended the path; null if no action was left, or if a state occurred again.</returns>
     public abstract StateViolation? Walk(ChoiceStream choices, StateTrace trace);
 }
 
 /// <inheritdoc cref="StateSpace"/>
 /// <remarks>
 /// An action is <em>fair</em> if the system eventually takes it without outside help, such as delivering a message. A
-/// state without a fair action is <em>at rest</em>. Liveness holds if fair actions form no cycle, and nothing is owed
-/// at rest. A check reports a violation by throwing a <see cref="StateViolationException"/>.
+/// state without a fair action is <em>at rest</em>. Liveness holds if nothing is owed at rest, and no cycle of fair
+/// actions is a violation. A check reports a violation by throwing an exception.
 /// </remarks>
 internal abstract class StateSpace<TState, TAction> : StateSpace
 {
@@ -55,6 +73,12 @@ internal abstract class StateSpace<TState, TAction> : StateSpace
     /// <summary>Checks that nothing is owed in a state at rest.</summary>
     public abstract void CheckAtRest(in TState state);
 
+    /// <summary>Returns a bit for each goal that a state doesn't meet. Fair actions must be able to meet each.</summary>
+    public virtual uint UnmetGoals(in TState state) => 0;
+
+    /// <summary>Returns the violation of a state on a cycle of fair actions; null if the cycle is harmless.</summary>
+    public abstract StateViolation? CheckCycle(in TState state);
+
     /// <summary>Lists the enabled actions of a state, and checks the state if it is at rest.</summary>
     /// <returns>The number of fair actions, which come first in the list.</returns>
     public int Expand(in TState state, List<TAction> actions)
@@ -73,21 +97,22 @@ internal abstract class StateSpace<TState, TAction> : StateSpace
 
     /// <inheritdoc/>
     public sealed override StateSearchResult Search(StateSearchOptions options) =>
-        new StateSearch<TState, TAction>(this, options).Run();
+        new BreadthFirstSearch<TState, TAction>(this, options).Run();
 
     /// <inheritdoc/>
     public sealed override StateViolation? Walk(ChoiceStream choices, StateTrace trace)
     {
         var actions = new List<TAction>();
-        var sinceOptionalAction = new HashSet<ulong>();
+        var depths = new Dictionary<ulong, int>();
+        var fairFrom = 0;
         try
         {
             var state = InitialStates[Counterexample.Choose(choices, InitialStates.Count)];
             for (var depth = 0; depth < MaxDepth; depth++)
             {
-                if (!sinceOptionalAction.Add(Hash(state)))
+                if (!depths.TryAdd(Hash(state), depth))
                 {
-                    return StateViolation.Cycle;
+                    return depths[Hash(state)] >= fairFrom ? CheckCycle(state) : null;
                 }
 
                 var fairCount = Expand(state, actions);
@@ -97,20 +122,16 @@ internal abstract class StateSpace<TState, TAction> : StateSpace
                 }
 
                 var index = Counterexample.Choose(choices, actions.Count);
-                if (index >= fairCount)
-                {
-                    sinceOptionalAction.Clear();
-                }
-
+                fairFrom = index < fairCount ? fairFrom : depth + 1;
                 trace.BeginStep(choices.Made.Count);
                 state = Next(state, actions[index], trace);
             }
 
-            return StateViolation.Endless;
+            return Endless;
         }
-        catch (Exception thrown) when (StateViolation.Of(thrown) is { } violation)
+        catch (Exception thrown) when (IsFailure(thrown))
         {
-            return violation;
+            return Describe(thrown);
         }
     }
 }

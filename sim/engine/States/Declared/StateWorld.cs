@@ -1,0 +1,37 @@
+using Vigil.Seams;
+using Vigil.Sim.Engine;
+
+namespace Vigil.Sim.Testing;
+
+/// <summary>Provides the clock, the background tasks and the trace of a system in a <see cref="StateSearch"/>.</summary>
+/// <remarks>Each instance of the system has its own world. This class is not thread-safe.</remarks>
+public sealed class StateWorld : ISpawner
+{
+    internal StateWorld(HashSet<string> reached) => Log = new StateLog(reached);
+
+    /// <summary>Gets a clock on which any pending timer can fire next. The time itself never changes.</summary>
+    public TimeProvider Clock => Timers;
+
+    internal TimelessClock Timers { get; } = new();
+
+    internal StepContext Context { get; } = new();
+
+    internal StateLog Log { get; }
+
+    /// <summary>Starts a background task. An exception from the task is a violation.</summary>
+    public Task Spawn(string name, Func<Task> body) => Context.Spawn(name, body);
+
+    /// <summary>Adds a line to the trace.</summary>
+    public void Note(string text) => Log.Write?.Invoke("system", text);
+
+    /// <summary>Reports a situation that <see cref="StateSearch{T}.Sometimes(string)"/> can require.</summary>
+    public void Reach(string situation) => Log.Reached.Add(situation);
+}
+
+/// <summary>Receives what a system reports. It is not part of the state.</summary>
+/// <param name="Reached">The situations of the whole search.</param>
+internal sealed record StateLog(HashSet<string> Reached) : IConstant
+{
+    /// <summary>Receives the author and the text of each line; null while earlier actions are being repeated.</summary>
+    public Action<string, string>? Write { get; set; }
+}

@@ -1,0 +1,28 @@
+using Vigil.Sim.Engine;
+
+namespace Vigil.Sim.ModelChecker;
+
+/// <summary>The states of a scope that has several components, each with its own cache of steps.</summary>
+/// <param name="required">The situations that a complete search must reach.</param>
+internal abstract class ScopeSpace<TState, TAction>(Situations required) : StateSpace<TState, TAction>
+{
+    /// <inheritdoc/>
+    /// <remarks>Correct code needs far fewer actions.</remarks>
+    public override int MaxDepth => 500;
+
+    /// <inheritdoc/>
+    public override IReadOnlyList<string> Unreached => (required & ~Reached).Names();
+
+    /// <inheritdoc/>
+    public override StateViolation Endless =>
+        Violations.NeverRests($"The system has not come to rest after {MaxDepth} steps.");
+
+    /// <summary>The situations that have occurred in any state or transition so far.</summary>
+    protected Situations Reached { get; set; }
+
+    /// <inheritdoc/>
+    public override StateViolation Describe(Exception thrown) => Violations.Of(thrown);
+
+    /// <inheritdoc/>
+    public override StateViolation CheckCycle(in TState state) => Violations.NeverRests(Cycle);
+}
