@@ -47,4 +47,7 @@ internal enum ModelError
 
     /// <summary>The data is corrupt. The model itself never returns this.</summary>
     Corrupt,
+
+    /// <summary>The store doesn't have the call or one of its options. The model itself never returns this.</summary>
+    Unimplemented,
 }

@@ -10,6 +10,9 @@ internal sealed class ModelStore : IStoreHistory
     /// <summary>A limit for transactions that is lower than <see cref="TxnRequest.MaxOperations"/>.</summary>
     public int MaxTxnOps { get; init; } = TxnRequest.MaxOperations;
 
+    /// <summary>Receives each request with its response; null for no callback.</summary>
+    public Action<Request, Response>? OnApplied { get; init; }
+
     /// <summary>The state after all requests so far.</summary>
     public State State { get; private set; } = State.Initial;
 
@@ -33,6 +36,7 @@ internal sealed class ModelStore : IStoreHistory
             _compactions.Add(CompactRevision);
         }
 
+        OnApplied?.Invoke(request, response);
         return response;
     }
 

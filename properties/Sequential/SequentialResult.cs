@@ -35,10 +35,11 @@ internal sealed class SequentialResult
     /// <summary>Runs a fixed case outside a property.</summary>
     public static SequentialResult Run(SequentialCase test, SequentialResult result)
     {
-        var model = new Model.ModelStore { MaxTxnOps = test.Limits.TxnOpsMax };
+        var history = new SequentialHistory();
+        var model = new Model.ModelStore { MaxTxnOps = test.Limits.TxnOpsMax, OnApplied = history.Add };
         if (test.Target == TargetKind.Core)
         {
-            RunAsync(new CoreTarget(test, model, result.UsedOptions)).GetAwaiter().GetResult();
+            RunAsync(new CoreTarget(test, model, result.UsedOptions) { History = history }).GetAwaiter().GetResult();
             return result;
         }
 
@@ -47,8 +48,8 @@ internal sealed class SequentialResult
         var choices = new ChoiceStream(new RandomWalk((ulong)test.Seed));
         var broken = new TestExecution(choices, bounds, trace: null, TestExecution.Name).Run(
             world => RunAsync(test.Target == TargetKind.Client
-                ? new ClientTarget(world, test, model, result.UsedOptions)
-                : new EmbeddedTarget(world, test, model, result.UsedOptions)),
+                ? new ClientTarget(world, test, model, result.UsedOptions) { History = history }
+                : new EmbeddedTarget(world, test, model, result.UsedOptions) { History = history }),
             seed: null);
         result.Failure ??= broken?.Message;
         return result;
@@ -58,6 +59,7 @@ internal sealed class SequentialResult
             try
             {
                 await new StepRunner(target, model, result).RunAsync(test.Steps);
+                history.Check();
             }
             catch (Exception failure)
             {

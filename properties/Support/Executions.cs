@@ -23,23 +23,9 @@ internal sealed class Executions(Case test, IReadOnlyList<SuiteRun> runs)
     /// <summary>Whether the history of any of them matches.</summary>
     public bool Any(Func<ExecutionHistory, bool> match) => Reports.Any(report => match(report.History));
 
-    /// <summary>Holds if a check finds nothing in any history, and the oracle finds no law broken either.</summary>
-    /// <param name="check">A method that describes what is wrong in a history. Reports show its name.</param>
-    public Property Pass(Func<ExecutionHistory, IEnumerable<string>> check)
-    {
-        var named = new HistoryCheck(check.Method.Name, check);
-        var failures =
-            from run in runs
-            from message in run.Report is ExecutionReport report ? check(report.History) : []
-            select new Failure(run, named.ToFinding(message), named);
-        return FailAtFirst(failures.Concat(Violations()));
-    }
-
     /// <summary>Holds if the oracle finds no law broken.</summary>
-    public Property KeepAllLaws() => FailAtFirst(Violations());
-
-    private IEnumerable<Failure> Violations() =>
-        runs.SelectMany(static run => run.Findings.Select(finding => new Failure(run, finding, Check: null)));
+    public Property KeepAllLaws() =>
+        FailAtFirst(runs.SelectMany(static run => run.Findings.Select(finding => new Failure(run, finding))));
 
     /// <summary>While FsCheck shrinks, a smaller case only counts if the same check fails.</summary>
     private Property FailAtFirst(IEnumerable<Failure> failures)
@@ -63,16 +49,14 @@ internal sealed class Executions(Case test, IReadOnlyList<SuiteRun> runs)
     /// <summary>Shrinks the schedule of the smallest case, and saves it with its page.</summary>
     private string Describe(Failure found, PropertyRun property)
     {
-        var setup = found.Run.Setup with { Check = found.Check, Laws = [found.Finding.Law] };
+        var setup = found.Run.Setup with { Laws = [found.Finding.Law] };
         var failure = found.Run.IsRunaway ? found.Run : setup.Run(new SiteChooser(found.Run.Choices));
-        var needsTest = found.Check is not null;
         var failures = new SuiteFailures(Repository.Simulator, Save, Announce: static _ => { })
         {
             Shrinker = FailureShrinker.Within(ShrinkExecutions) with { KeepsInput = true },
-            Test = needsTest ? property.Command : "",
         };
         var saved = failures.Report(failure, property.Seed, $"{test.Strategy}", bySeed: null);
-        var replay = needsTest ? property.Command : FailureText.CommandFor($"{saved.Path}", Repository.Simulator);
+        var replay = FailureText.CommandFor($"{saved.Path}", Repository.Simulator);
 
         // The message of the test already starts with the label of the case.
         var violations = FailureText.Violations(saved.Run).Except([$"{found.Finding}"]);
@@ -80,7 +64,7 @@ internal sealed class Executions(Case test, IReadOnlyList<SuiteRun> runs)
             + Section("shrunk", $"from {property.FirstFailure?.Size} steps to {test.Workload.Size}")
             + FailureText.Details(saved.Run, saved.Schedule)
             + (failure.IsRunaway ? "" : FailurePipeline.Describe("Writing the page", SavePage))
-            + Section("replay", needsTest ? "" : replay)
+            + Section("replay", replay)
             + saved.Notes;
 
         string SavePage()
@@ -96,6 +80,5 @@ internal sealed class Executions(Case test, IReadOnlyList<SuiteRun> runs)
     /// <summary>A violation in an execution.</summary>
     /// <param name="Run">The execution.</param>
     /// <param name="Finding">The violation.</param>
-    /// <param name="Check">The property's own check that found it; null if the oracle did.</param>
-    private sealed record Failure(SuiteRun Run, Finding Finding, HistoryCheck? Check);
+    private sealed record Failure(SuiteRun Run, Finding Finding);
 }

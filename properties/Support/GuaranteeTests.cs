@@ -19,18 +19,21 @@ public abstract class GuaranteeTests
     /// <summary>The cases of the property that was created last; null if it has sequential cases.</summary>
     private Gen<Case>? _cases;
 
+    /// <summary>Generates the concurrent cases, and states their shares.</summary>
+    private protected abstract Guarantee Guarantee { get; }
+
     /// <summary>How often each kind of step occurs in the sequential cases.</summary>
-    private protected abstract StepWeights Weights { get; }
+    private protected virtual StepWeights Weights => new(Requests: 2, Watches: 2, Compactions: 2);
 
     [SeededProperty(MaxTest = 800)]
-    public Property Under_Coyote() => ForAll(Cases(Case.Coyote, schedules: 3), Holds);
+    public Property Under_Coyote() => ForAll(Cases(Case.Coyote, schedules: 3));
 
     [SeededProperty(MaxTest = 3_000)]
     [Trait("Category", "Long")]
-    public Property In_a_long_search_under_Coyote() => ForAll(Cases(Case.Coyote, schedules: 5), Holds);
+    public Property In_a_long_search_under_Coyote() => ForAll(Cases(Case.Coyote, schedules: 5));
 
     [SeededProperty(MaxTest = 800)]
-    public Property Under_Vigils_scheduler() => ForAll(Cases(Case.Vigil, schedules: 2), Holds, StepOptions);
+    public Property Under_Vigils_scheduler() => ForAll(Cases(Case.Vigil, schedules: 2), StepOptions);
 
     [SeededProperty(MaxTest = 80)]
     public Property On_three_members() => OnThreeMembers(Case.Vigil, schedules: 1);
@@ -43,10 +46,10 @@ public abstract class GuaranteeTests
     public Property On_three_members_in_a_long_search() => OnThreeMembers(Case.Vigil, schedules: 5);
 
     [SeededProperty(MaxTest = 240)]
-    public Property Embedded_in_memory() => ForAll(Cases(EmbeddedCases.Strategies, schedules: 3).InMemory(), Holds);
+    public Property Embedded_in_memory() => ForAll(Cases(EmbeddedCases.Strategies, schedules: 3).InMemory());
 
     [SeededProperty(MaxTest = 240)]
-    public Property Embedded_on_disk() => ForAll(Cases(EmbeddedCases.Strategies, schedules: 3).OnDisk(), Holds);
+    public Property Embedded_on_disk() => ForAll(Cases(EmbeddedCases.Strategies, schedules: 3).OnDisk());
 
     [SeededProperty(MaxTest = 400)]
     public Property With_every_option() => SequentialProperties.WithEveryOption(Weights);
@@ -79,22 +82,21 @@ public abstract class GuaranteeTests
         Assert.InRange(executions.Where(static one => one.IsOfCluster).Average(one => one.IsOfCoyote ? 1 : 0), 0.5, 1);
     }
 
-    /// <summary>Generates the clients' scripts and the faults of a concurrent case.</summary>
-    private protected abstract Workload Generate(ChoiceStream choices);
-
-    /// <summary>Checks the executions of a case on one server or on an embedded store.</summary>
-    private protected abstract Property Holds(Executions executions);
-
-    /// <summary>Checks the executions of a case on a cluster.</summary>
-    private protected abstract Property HoldsOnThreeMembers(Executions executions);
-
-    private Property ForAll(Gen<Case> cases, Func<Executions, Property> holds, RequiredOptions? required = null)
+    private Property ForAll(Gen<Case> cases, RequiredOptions? required = null)
     {
         _cases = cases;
         return Prop.ForAll(Arb.From(cases, Case.Shrink), test =>
         {
             required?.Count(test.Workload.Clients.SelectMany(client => client.Steps).SelectMany(WithNestedSteps));
-            return holds(test.Run());
+            var executions = test.Run();
+            var shares =
+                from share in Guarantee.Shares
+                let percent = test.Workload.World.Members > 1 ? share.ClusterPercent : share.Percent
+                where percent > 0
+                select (share.Name, IsReached: executions.Any(share.IsReached), Percent: percent);
+            return shares.Aggregate(
+                executions.KeepAllLaws(),
+                (property, share) => property.Classify(share.IsReached, share.Name, atLeastPercent: share.Percent));
         });
 
         static IEnumerable<ScriptStep> WithNestedSteps(ScriptStep step) => step switch
@@ -106,12 +108,10 @@ public abstract class GuaranteeTests
     }
 
     private Property OnThreeMembers(Gen<Strategy> strategies, int schedules) =>
-        ForAll(Cases(strategies, schedules).OnThreeMembers(), HoldsOnThreeMembers);
+        ForAll(Cases(strategies, schedules, ThreeMembers.MaxBurst).OnThreeMembers());
 
-    private Gen<Case> Cases(Gen<Strategy> strategies, int schedules) =>
-        from workload in Gen.Frequency(
-            (3, Case.Generate(Generate)),
-            (2, Case.Generate(choices => WorkloadGenerator.WithAllOptions(choices, Generate(choices)))))
+    private Gen<Case> Cases(Gen<Strategy> strategies, int schedules, int maxBurst = Bursts.MaxWrites) =>
+        from workload in Case.Generate(choices => Guarantee.Draw(choices, maxBurst))
         from strategy in strategies
         from seed in Case.Seeds
         select new Case(workload, strategy, seed, schedules);

@@ -7,10 +7,10 @@ namespace Vigil.Properties.Support;
 /// <summary>Runs the cases of a property on a cluster of three durable members whose leader changes.</summary>
 internal static class ThreeMembers
 {
-    private const int Members = 3;
+    /// <summary>The most writes in a burst. Clients pause after each write, while the members send heartbeats.</summary>
+    public const int MaxBurst = 20;
 
-    /// <summary>The term before the first election.</summary>
-    private const ulong InitialTerm = 1;
+    private const int Members = 3;
 
     /// <summary>The leader crashes, is partitioned for longer than an election takes, or hands over.</summary>
     private static readonly Gen<FaultStep> LeaderChange =
@@ -47,12 +47,4 @@ internal static class ThreeMembers
         let scripts = test.Workload.Clients.Select(client => new ClientScript([.. client.Steps, .. client.Steps]))
         let faults = failover.Concat(leaderChanges).Concat(test.Workload.Faults)
         select test with { Workload = new Workload(world, [.. scripts], [.. faults]) };
-
-    /// <summary>Whether a watch received responses in more than one Raft term after the first election.</summary>
-    public static bool WatchSpannedElection(ExecutionHistory history) => history.Watches.Any(static watch =>
-        watch.Sources.Select(static source => source.Term).Distinct().Count(static term => term > InitialTerm) > 1);
-
-    /// <summary>Whether a watch received responses from more than one member.</summary>
-    public static bool WatchChangedMember(ExecutionHistory history) =>
-        history.Watches.Any(static watch => watch.Sources.DistinctBy(static source => source.Member).Count() > 1);
 }

@@ -91,7 +91,7 @@ internal sealed class ServeExecution
             new PoolSpawner(),
             TimeProvider.System,
             flags.Connect(known, ClientFactory.OptionsOf(world, number)),
-            channel.CreateCallInvoker(),
+            [channel.CreateCallInvoker()],
             _history,
             _leases,
             Fail,

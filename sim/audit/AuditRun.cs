@@ -35,6 +35,9 @@ internal sealed class AuditRun(
     /// <summary>Oddities that are not violations, with their counts.</summary>
     public SortedDictionary<string, int> Notes { get; } = new(StringComparer.Ordinal);
 
+    /// <inheritdoc cref="RoundResult.LeftOut"/>
+    public SortedSet<string> LeftOut { get; } = new(StringComparer.Ordinal);
+
     /// <summary>Runs rounds until a limit is reached.</summary>
     /// <exception cref="AuditException">The servers can't be started or reached.</exception>
     public async Task RunAsync(CancellationToken stop)
@@ -53,6 +56,7 @@ internal sealed class AuditRun(
             Rounds++;
             Operations += result.History.Operations.Count(operation => operation.Client != Operation.TheStore);
             Events += result.Verdict.Events;
+            LeftOut.UnionWith(result.LeftOut);
             Undecided += result.Verdict.IsUndecided ? 1 : 0;
             foreach (var note in result.Notes)
             {

@@ -61,7 +61,7 @@ internal sealed class AuditTarget
             {
                 // After the first round, all keys in the store were written by the audit.
                 await running.PrepareAsync(_mayWipe || _rounds++ > 0).WaitAsync(stop);
-                await NameAsync(running).WaitAsync(stop);
+                await IdentifyAsync(running).WaitAsync(stop);
                 return await Round.RunAsync(story with { Members = _urls.Count }, running, _options, stop);
             }
         }
@@ -78,7 +78,7 @@ internal sealed class AuditTarget
             RoundResult result;
             await using (fleet)
             {
-                await NameAsync(fleet).WaitAsync(stop);
+                await IdentifyAsync(fleet).WaitAsync(stop);
                 var isNotified = program.Settings.ContainsKey(Setting.ProgressMs);
                 var options = _options with
                 {
@@ -114,8 +114,9 @@ internal sealed class AuditTarget
         }
     }
 
-    private async Task NameAsync(AuditServers servers)
+    private async Task IdentifyAsync(AuditServers servers)
     {
+        await servers.ProbeAsync(_options.Excluded);
         var versions = (await servers.StatusAsync()).Select(answer => answer?.Version).OfType<string>().Distinct()
             .ToArray();
         if (versions.Length > 1)

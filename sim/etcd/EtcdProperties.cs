@@ -1,4 +1,4 @@
-using Vigil.Sim.Harness;
+using Grpc.Core;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Etcd;
@@ -7,67 +7,103 @@ namespace Vigil.Sim.Etcd;
 /// Checks that a store or client library has linearizable revisions, gap-free watches and correct compaction errors.
 /// </summary>
 /// <remarks>
-/// Several clients write, read, compact and watch concurrently, each through an <see cref="IEtcdAdapter"/>. A violation
-/// fails the execution. The store must be empty and at revision 1, and nothing else may write to it.
+/// Several clients write, read, compact and watch concurrently, while their connections break. The workloads, the
+/// faults and the oracle are those of Vigil's own properties. A violation fails the execution. The store must be empty
+/// and at revision 1, and nothing else may write to it. <see cref="SimulationResult.LeftOut"/> lists the features that
+/// were not checked.
 /// </remarks>
 public static class EtcdProperties
 {
-    /// <summary>Checks your own store. Use <see cref="SimWorld.Disturb"/> to add faults.</summary>
+    /// <summary>Checks gRPC services that implement etcd's API.</summary>
+    /// <param name="world">The world of the execution.</param>
+    /// <param name="bind">Binds the services of a new store. They run on a machine that never restarts.</param>
+    /// <param name="options">The options, or <see langword="null"/> for the defaults.</param>
+    public static Task CheckServicesAsync(
+        SimWorld world, Action<ServiceBinderBase> bind, ConformanceOptions? options = null)
+    {
+        ArgumentNullException.ThrowIfNull(world);
+        ArgumentNullException.ThrowIfNull(bind);
+        var server = world.Start("server", process => process.Serve(bind));
+        server.IsOfCheck = true;
+        return BlackBoxCheck.RunAsync(new ServerSubject(world, server, connect: null), options);
+    }
+
+    /// <summary>Checks a machine that serves etcd's gRPC API. The check also kills and restarts the machine.</summary>
+    /// <param name="world">The world of the execution.</param>
+    /// <param name="server">The machine. Use <see cref="SimWorld.Disturb"/> to add further faults.</param>
+    /// <param name="options">The options, or <see langword="null"/> for the defaults.</param>
+    public static Task CheckServerAsync(SimWorld world, SimMachine server, ConformanceOptions? options = null)
+    {
+        ArgumentNullException.ThrowIfNull(world);
+        ArgumentNullException.ThrowIfNull(server);
+        return BlackBoxCheck.RunAsync(new ServerSubject(world, server, options?.Connect), options);
+    }
+
+    /// <summary>Checks your own store through an adapter. Use <see cref="SimWorld.Disturb"/> to add faults.</summary>
     /// <param name="world">The world of the execution.</param>
     /// <param name="connect">Returns the adapter of a client process.</param>
-    public static async Task CheckStoreAsync(SimWorld world, Func<MachineProcess, IEtcdAdapter> connect)
+    public static Task CheckStoreAsync(SimWorld world, Func<MachineProcess, IEtcdAdapter> connect) =>
+        CheckStoreAsync(world, connect, new ConformanceOptions());
+
+    /// <inheritdoc cref="CheckStoreAsync(SimWorld, Func{MachineProcess, IEtcdAdapter})"/>
+    /// <param name="world">The world of the execution.</param>
+    /// <param name="connect">Returns the adapter of a client process.</param>
+    /// <param name="options">The options.</param>
+    public static Task CheckStoreAsync(
+        SimWorld world, Func<MachineProcess, IEtcdAdapter> connect, ConformanceOptions options)
     {
         ArgumentNullException.ThrowIfNull(world);
         ArgumentNullException.ThrowIfNull(connect);
-        world.HasStableSites = true;
-        var history = new HistoryRecorder(world.Clock);
-        await Task.WhenAll(DrawScripts(world).Select((script, number) => world.Start(
-            AdapterCaller.NameOf(number),
-            process => new AdapterCaller(world, process, connect(process), history, number, script) { IsTraced = true }
-                .RunAsync()).Completion));
-        await world.Delay(new EtcdOptions().SettleTime);
-        Judge(world, history, hasOneMember: false);
+        var subject = new AdapterSubject(
+            world, (name, serve) => world.Start(name, process => serve(process, connect(process))));
+        return BlackBoxCheck.RunAsync(subject, options);
     }
 
     /// <summary>Checks your own client library against a simulated etcd, with faults.</summary>
     /// <param name="etcd">The simulated etcd.</param>
     /// <param name="connect">Returns the adapter of a client program.</param>
     /// <exception cref="InvalidOperationException">The store is not at revision 1.</exception>
-    public static async Task CheckClientAsync(SimEtcd etcd, Func<EtcdApp, IEtcdAdapter> connect)
+    public static Task CheckClientAsync(SimEtcd etcd, Func<EtcdApp, IEtcdAdapter> connect) =>
+        CheckClientAsync(etcd, connect, new ConformanceOptions());
+
+    /// <inheritdoc cref="CheckClientAsync(SimEtcd, Func{EtcdApp, IEtcdAdapter})"/>
+    /// <param name="etcd">The simulated etcd.</param>
+    /// <param name="connect">Returns the adapter of a client program.</param>
+    /// <param name="options">The options.</param>
+    public static Task CheckClientAsync(SimEtcd etcd, Func<EtcdApp, IEtcdAdapter> connect, ConformanceOptions options)
     {
         ArgumentNullException.ThrowIfNull(etcd);
         ArgumentNullException.ThrowIfNull(connect);
-        if (etcd.Revision > 1)
-        {
-            throw new InvalidOperationException("The check needs an empty store. Remove the writes before this call.");
-        }
-
-        var history = new HistoryRecorder(etcd.World.Clock);
-        var clients = Task.WhenAll(DrawScripts(etcd.World).Select((script, number) => etcd.StartClient(
-            AdapterCaller.NameOf(number),
-            app => new AdapterCaller(etcd.World, app.Process, connect(app), history, number, script).RunAsync())
-            .Completion));
-
-        // The clients compact, because the oracle must know every write. A crash would end a recorded watch.
-        await etcd.RunAsync(
-            script: null, EtcdFaults.Compaction | EtcdFaults.Restore | EtcdFaults.Crash | EtcdFaults.CrashAnywhere);
-        await clients;
-        await etcd.SettleAsync();
-        Judge(etcd.World, history, etcd.HasOneMember);
+        return BlackBoxCheck.RunAsync(new ClientSubject(etcd, connect), options);
     }
 
-    private static IReadOnlyList<ClientScript> DrawScripts(SimWorld world) =>
-        WorkloadProfiles.AnyProperty.Draw(world.Scheduler.Choices).Clients;
-
-    private static void Judge(SimWorld world, HistoryRecorder recorder, bool hasOneMember)
+    /// <summary>Declares a search of every state of gRPC services that implement etcd's API.</summary>
+    /// <param name="create">Creates a new store, and returns the function that binds its services.</param>
+    /// <param name="bounds">The bounds, or <see langword="null"/> for the defaults.</param>
+    /// <param name="options">The options, or <see langword="null"/> for the defaults.</param>
+    /// <example><c>EtcdProperties.StatesOfServices(_ => new MyStore().Bind).Check();</c></example>
+    public static StateSearch StatesOfServices(
+        Func<StateWorld, Action<ServiceBinderBase>> create,
+        WatchBounds? bounds = null,
+        ConformanceOptions? options = null)
     {
-        var history = recorder.Finish(finalRevision: null, converged: true);
-        var verdict = new HistoryOracle(new OracleOptions { SingleMember = hasOneMember }).Judge(history);
-        if (verdict.Violations is [var violation, ..])
-        {
-            world.Fail(violation.Law.Name, violation.Message);
-        }
+        ArgumentNullException.ThrowIfNull(create);
+        return new WatchSearch(bounds ?? new(), options ?? new())
+            .Declare(world => (create(world), AdapterFeatures.All));
+    }
 
-        world.Check(!verdict.IsUndecided, "Too many writes have an unknown outcome for a verdict. Use fewer faults.");
+    /// <summary>Declares a search of every state of your own store, through an adapter.</summary>
+    /// <param name="create">Creates a new store, and returns its adapter.</param>
+    /// <param name="bounds">The bounds, or <see langword="null"/> for the defaults.</param>
+    /// <param name="options">The options, or <see langword="null"/> for the defaults.</param>
+    public static StateSearch StatesOfStore(
+        Func<StateWorld, IEtcdAdapter> create, WatchBounds? bounds = null, ConformanceOptions? options = null)
+    {
+        ArgumentNullException.ThrowIfNull(create);
+        return new WatchSearch(bounds ?? new(), options ?? new()).Declare(world =>
+        {
+            var adapter = create(world);
+            return (new AdapterServices(adapter).Bind, adapter.Features & ~AdapterServices.Impossible);
+        });
     }
 }

@@ -1,4 +1,3 @@
-using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Client;
 using Vigil.Client.Merging;
@@ -8,31 +7,13 @@ using Vigil.Replica;
 using Vigil.Seams;
 using Vigil.Server;
 using Vigil.Sim.Engine;
-using static Vigil.Sim.Engine.HashRules;
+using Vigil.Sim.Harness;
 
 namespace Vigil.Sim.ModelChecker;
 
 /// <summary>What the state hash leaves out of Vigil's types, because it doesn't affect later behavior.</summary>
 internal static class IgnoredFields
 {
-    /// <summary>Protocol Buffers messages have caches, so they are hashed by their bytes.</summary>
-    private static readonly (Type, Action<HeapHasher, object>)[] Messages =
-    [
-        By<ByteString>(static (hasher, bytes) => hasher.AddSpan(bytes.Span)),
-        By<IMessage>(static (hasher, message) =>
-        {
-            hasher.AddSpan<byte>(message.ToByteArray());
-            hasher.AddObject((message as Api.WatchResponse)?.Snapshot);
-        }),
-    ];
-
-    /// <summary>The rules for a store of somebody else that serves etcd's API.</summary>
-    public static HashRules OfAnyStore { get; } = new(RuntimeRules.Exact)
-    {
-        Values = Messages,
-        WithoutIdentity = [typeof(Model.WatchRequest)],
-    };
-
     /// <summary>The rules for Vigil's own scopes.</summary>
     public static HashRules Rules { get; } = new(RuntimeRules.Basic)
     {
@@ -74,7 +55,7 @@ internal static class IgnoredFields
             (typeof(Model.WatchRequest), ["StartRevision"]),
         ],
         WithoutIdentity = [typeof(Event), typeof(KeyValue), typeof(WatchOptions), typeof(Model.WatchRequest)],
-        Values = Messages,
+        Values = MessageHashes.Values,
         Structs = [AddBytes],
         Additions = [static type => type == typeof(EventBuffer) ? AddBufferedEvents : null],
     };

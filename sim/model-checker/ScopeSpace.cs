@@ -1,4 +1,5 @@
 using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 
 namespace Vigil.Sim.ModelChecker;
 

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-using System.Reflection;
 using Vigil.Sim.Engine;
 using Vigil.Sim.Harness;
 
@@ -30,9 +28,6 @@ internal sealed record Setup(Suite Suite)
     /// <summary>Whether a choice decides if each operation runs: see <see cref="Operations"/>.</summary>
     public bool HasOptionalOperations { get; init; }
 
-    /// <summary>A property's own check, in addition to the laws of the suite; null for none.</summary>
-    public HistoryCheck? Check { get; init; }
-
     /// <summary>The laws whose violation counts as a failure; empty for all laws.</summary>
     public IReadOnlyList<string> Laws { get; init; } = [];
 
@@ -50,14 +45,4 @@ internal sealed record Setup(Suite Suite)
 
     /// <summary>Whether a violation of a law counts as a failure.</summary>
     public bool Counts(string law) => Laws.Count == 0 || Laws.Contains(law);
-}
-
-/// <summary>A check that a property applies to the history of each execution.</summary>
-/// <param name="Name">Its name, which reports show in place of a law.</param>
-/// <param name="Run">Describes each violation in a history.</param>
-internal sealed record HistoryCheck(string Name, Func<ExecutionHistory, IEnumerable<string>> Run)
-{
-    /// <summary>Describes a violation. Its guarantee is the <see cref="DescriptionAttribute"/> of the check.</summary>
-    public Finding ToFinding(string message) =>
-        new(Name, message, Run.Method.GetCustomAttribute<DescriptionAttribute>()?.Description ?? "");
 }

@@ -56,12 +56,9 @@ internal sealed record WorkloadSuite(string Name, IReadOnlyDictionary<string, Wo
             report = report with { Violations = [.. countedFirst] };
         }
 
-        var ofProperty = setup.Check is { } check
-            ? check.Run(report.History).Select(check.ToFinding)
-            : [];
         var ofLaws = report.Violations.Select(
             static violation => new Finding(violation.Law.Name, violation.Message, violation.Law.Guarantee));
-        var run = new SuiteRun(setup, report.Choices, report.Hash, [.. ofProperty, .. ofLaws]) { Report = report };
+        var run = new SuiteRun(setup, report.Choices, report.Hash, [.. ofLaws]) { Report = report };
         return log is null ? run : run with { Messages = log, Trace = TraceOf(report, run.Failure) };
     }
 

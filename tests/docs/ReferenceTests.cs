@@ -21,7 +21,7 @@ public sealed class ReferenceTests
     [InlineData("sim/coyote/", "sim/engine/", "sim/race-finder/")]
     [InlineData("sim/harness/", "model/", "impl/", "sim/engine/", "sim/coyote/")]
     [InlineData("sim/etcd/", "model/", "impl/", "sim/engine/", "sim/coyote/", "sim/harness/")]
-    [InlineData("sim/audit/", "sim/harness/")]
+    [InlineData("sim/audit/", "sim/harness/", "sim/etcd/")]
     [InlineData("sim/model-checker/", "sim/harness/")]
     [InlineData("sim/suites/", "sim/etcd/", "sim/model-checker/")]
     [InlineData("sim/sweeps/", "sim/suites/")]

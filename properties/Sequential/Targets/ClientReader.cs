@@ -18,9 +18,12 @@ internal sealed class ClientReader(
     private ClientWatchOptions _options = null!;
     private WatchHandle _handle = null!;
     private Enumeration<Api.WatchResponse> _responses = null!;
+    private Action<WatchResponse> _record = null!;
     private ReaderCursor? _cursor;
 
     public bool HasEnded { get; private set; }
+
+    public required SequentialHistory History { get; init; }
 
     public Task StartAsync(WatchRequest request, bool requiresLeader, bool savesCursor)
     {
@@ -40,7 +43,7 @@ internal sealed class ClientReader(
         {
             if (await _responses.ReadAsync(_checker.IsResponseOwed) is { } response)
             {
-                _checker.Check(response.ToModel());
+                Check(response.ToModel());
                 return true;
             }
 
@@ -49,7 +52,7 @@ internal sealed class ClientReader(
         }
         catch (WatchCompactedException compacted) when (compacted is not StoreResetException)
         {
-            _checker.Check(new WatchResponse.Compacted(compacted.CompactRevision));
+            Check(new WatchResponse.Compacted(compacted.CompactRevision));
         }
         catch (RpcException failure) when (failure.StatusCode == StatusCode.ResourceExhausted && _options.Fragment)
         {
@@ -88,10 +91,17 @@ internal sealed class ClientReader(
 
     private static long SizeOf(KeyValue? pair) => pair is null ? 0 : pair.Key.Length + pair.Value.Length;
 
+    private void Check(WatchResponse response)
+    {
+        _checker.Check(response);
+        _record(response);
+    }
+
     private Task StartAsync(WatchRequest request, ClientWatchOptions options)
     {
         usedOptions.Add(options);
         _checker = new(request with { MayShare = limits.MergeWatches }, model, startsNow: true);
+        _record = History.StartWatch(_checker.Watch.Request);
         (_options, _handle) = (options, client.Watch(options, CancellationToken.None));
         _responses = new(world, _handle);
         _responses.Start();

@@ -6,7 +6,7 @@ namespace Vigil.Properties.Sequential.Targets;
 /// <summary>Reads a stream of the core, and moves its watches to a new stream when it resumes.</summary>
 internal sealed class CoreReader(Target target, ModelStore model, List<object> usedOptions, bool borrows) : IWatchReader
 {
-    public CoreStream Stream { get; private set; } = new(target.Store, model, borrows, Target.Fail);
+    public CoreStream Stream { get; private set; } = Open(target, model, borrows);
 
     public bool HasEnded => Stream.IsClosed;
 
@@ -24,7 +24,7 @@ internal sealed class CoreReader(Target target, ModelStore model, List<object> u
     {
         var open = Stream.Watches.Select(one => one.Watch.Request with { StartRevision = one.Watch.Next }).ToList();
         Stream.Dispose();
-        Stream = new(target.Store, model, borrows, Target.Fail);
+        Stream = Open(target, model, borrows);
         open.ForEach(Create);
         return Task.CompletedTask;
     }
@@ -34,4 +34,7 @@ internal sealed class CoreReader(Target target, ModelStore model, List<object> u
         Stream.Dispose();
         return Task.CompletedTask;
     }
+
+    private static CoreStream Open(Target target, ModelStore model, bool borrows) =>
+        new(target.Store, model, borrows, Target.Fail) { OnWatch = target.History.StartWatch };
 }

@@ -12,6 +12,7 @@ internal sealed class EmbeddedReader(
     private LibraryWatchChecker _checker = null!;
     private StoreWatchOptions _options = null!;
     private Enumeration<object> _responses = null!;
+    private Action<WatchResponse> _record = null!;
     private ReaderCursor? _cursor;
 
     public bool HasEnded { get; private set; }
@@ -31,7 +32,7 @@ internal sealed class EmbeddedReader(
             switch (await _responses.ReadAsync(isDue: false))
             {
                 case StoreWatchResponse response:
-                    _checker.Check(response.ToModel());
+                    Check(response.ToModel());
                     return response.Revision + 1 == _checker.Watch.Next
                         ? true
                         : throw _checker.Watch.Violation(WatchRule.Reliable, $"would resume after {response.Revision}");
@@ -45,7 +46,7 @@ internal sealed class EmbeddedReader(
         }
         catch (WatchCompactedException compacted)
         {
-            _checker.Check(new WatchResponse.Compacted(compacted.CompactRevision));
+            Check(new WatchResponse.Compacted(compacted.CompactRevision));
             await CloseAsync();
             return false;
         }
@@ -70,11 +71,20 @@ internal sealed class EmbeddedReader(
         await _responses.DisposeAsync();
     }
 
+    private void Check(WatchResponse response)
+    {
+        _checker.Check(response);
+        _record(response);
+    }
+
     private void Start(WatchRequest request, StoreWatchOptions options)
     {
         usedOptions.Add(_options = options);
         _checker = new(request with { FromLastRevision = false, CreatedNotify = false }, model, startsNow: true);
         var readsSingleEvents = borrows && options == StoreWatchOptions.For(options.Range);
+
+        // A history has whole revisions, so it can't show single events.
+        _record = readsSingleEvents ? static _ => { } : target.History.StartWatch(_checker.Watch.Request);
         _responses = new(
             world, readsSingleEvents ? target.Api.WatchAsync(options.Range) : target.Api.WatchAsync(options));
     }

@@ -16,6 +16,9 @@ internal abstract class Target : IStoreTarget
     /// <summary>The prefix that the API adds to each key in <see cref="Store"/>.</summary>
     public virtual string Prefix => "";
 
+    /// <summary>Receives the responses of the watches.</summary>
+    public required SequentialHistory History { get; init; }
+
     public List<IWatchReader> Readers { get; } = [];
 
     public static void Fail(Law law, string message) => throw new BrokenException($"{law.Name}: {message}");

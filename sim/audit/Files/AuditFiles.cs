@@ -36,7 +36,7 @@ internal sealed class AuditFiles
     {
         var path = await KeepAsync(name, result.Story with { Law = result.Law, FoundOn = foundOn });
         await HistoryFile.WriteAsync(
-            Path.Combine(_directory, name + ".history.json"), result.History, result.Violations, result.Complaints);
+            Path.Combine(_directory, name + ".history.json"), result.History, result.HasFreshWatches);
         string[] lines =
         [
             .. result.Violations.Select(violation => violation.ToString()), .. result.Complaints,

@@ -26,7 +26,7 @@ internal sealed class FaultInjector(
         {
             await RunAsync(fault);
             var begin = TimeProvider.System.GetTimestamp();
-            while (!(await clients.PutAllAsync()).IsOk)
+            while (!(await clients.PutAsync(key: 0)).IsOk)
             {
                 if (servers.Complaint() is not null || TimeProvider.System.GetElapsedTime(begin) > RecoveryTimeout)
                 {

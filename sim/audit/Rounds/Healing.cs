@@ -1,3 +1,4 @@
+using Vigil.Model;
 using Vigil.Sim.Harness;
 
 namespace Vigil.Sim.Audit;
@@ -16,9 +17,7 @@ internal sealed class Healing(
         var begin = TimeProvider.System.GetTimestamp();
         while (TimeProvider.System.GetElapsedTime(begin) < timeout)
         {
-            var puts = await clients.PutAllAsync();
-            var deletes = await clients.DeleteAllAsync();
-            if (puts is not { IsOk: true, Response: { } put } || deletes is not { IsOk: true, Response: { } delete })
+            if (await WriteAllAsync() is not { } writes)
             {
                 if (servers.Complaint() is not null)
                 {
@@ -28,7 +27,7 @@ internal sealed class Healing(
                 continue;
             }
 
-            while (!seen.Watches.All(watch => HasLast(watch, put.Revision, delete.Revision))
+            while (!seen.Watches.All(watch => HasLast(watch, writes))
                 && TimeProvider.System.GetElapsedTime(begin) < timeout)
             {
                 await Task.Delay(10);
@@ -36,7 +35,7 @@ internal sealed class Healing(
 
             // A write with an unknown outcome may have been applied after the final ones; then repeat them.
             final = await clients.ReadRevisionAsync();
-            if (final == delete.Revision)
+            if (final == writes[^1].Revision)
             {
                 return final;
             }
@@ -45,23 +44,39 @@ internal sealed class Healing(
         return final;
     }
 
-    /// <summary>Whether a watch has received the changes at two revisions, as far as it requested them.</summary>
-    private static bool HasLast(WatchRecord watch, long put, long delete)
+    /// <summary>Whether a watch has received the last of the final writes that it wants.</summary>
+    private static bool HasLast(WatchRecord watch, List<(ChangeType Type, Blob Key, long Revision)> writes)
     {
         var request = watch.Request;
-        if (!watch.IsLive || (request.NoPut && request.NoDelete) || request.StartRevision > put
-            || request.StartRevision < 0)
+        var upTo = writes.FindLast(write => request.Wants(write.Type, write.Key)).Revision;
+        return !watch.IsLive || request.StartRevision < 0 || (watch.Items.Count > 0 && request.StartRevision > upTo)
+            || watch.Items.Any(item => item switch
+            {
+                WatchEvents events => events.Events[^1].Revision >= upTo,
+                WatchProgress progress => progress.HeaderRevision >= upTo,
+                WatchCreated created => upTo == 0 || (request.StartRevision == 0 && created.HeaderRevision >= upTo),
+                _ => false,
+            });
+    }
+
+    /// <summary>Puts and deletes each key that a watch can want; the result is null if a call failed.</summary>
+    private async Task<List<(ChangeType Type, Blob Key, long Revision)>?> WriteAllAsync()
+    {
+        List<(ChangeType, Blob, long)> writes = [];
+        var keys = Enumerable.Range(-EdgeCaseKeys.Count, EdgeCaseKeys.Count + RoundClients.Keys)
+            .Where(key => key >= 0 || seen.Watches.Any(watch => watch.Request.Range.Key == EdgeCaseKeys.KeyOf(key)));
+        foreach (var (number, key) in keys.Select(static key => (key, EdgeCaseKeys.KeyOf(key))).ToList())
         {
-            return true;
+            if (await clients.PutAsync(number) is not { IsOk: true, Response: { } put }
+                || await clients.CallAsync(new DeleteRangeRequest(KeyRange.Of(key)))
+                    is not { IsOk: true, Response: { } delete })
+            {
+                return null;
+            }
+
+            writes.AddRange((ChangeType.Put, key, put.Revision), (ChangeType.Delete, key, delete.Revision));
         }
 
-        var upTo = request.NoDelete ? put : delete;
-        return watch.Items.Any(item => item switch
-        {
-            WatchEvents events => events.HeaderRevision >= upTo && events.Events[^1].Revision >= upTo,
-            WatchProgress progress => progress.HeaderRevision >= upTo,
-            WatchCreated created => request.StartRevision == 0 && created.HeaderRevision >= upTo,
-            _ => false,
-        });
+        return writes;
     }
 }

@@ -1,4 +1,4 @@
-using Vigil.Model;
+using Vigil.Sim.Etcd;
 using Vigil.Sim.Harness;
 
 namespace Vigil.Sim.Audit;
@@ -26,7 +26,7 @@ internal sealed class Round
         _history = lane.NewHistory();
         _seen = _history.Finish(null, converged: false);
         _fail = Fail;
-        _clients = new RoundClients(story, servers, first, lane, _history, (law, text) => _fail(law, text));
+        _clients = new RoundClients(story, servers, first, lane, _history, (law, text) => _fail(law, text), options);
     }
 
     /// <summary>Runs a round.</summary>
@@ -37,9 +37,10 @@ internal sealed class Round
     {
         using var lane = new Lane();
         RoundResult? result = null;
+        var narrowed = servers.Support is { LeftOut: [] } ? story : ConformancePlans.Narrow(story, servers.Support);
         var first = await Task.WhenAll(story.Clients.Select(client => servers.FindAsync(client.First))).WaitAsync(stop);
         await lane.Spawn(
-            "round", async () => result = await new Round(story, servers, first, options, lane).RunAsync())
+            "round", async () => result = await new Round(narrowed, servers, first, options, lane).RunAsync())
             .WaitAsync(stop);
         return result ?? throw new InvalidOperationException("A round ends with a result.");
     }
@@ -47,9 +48,9 @@ internal sealed class Round
     private async Task<RoundResult> RunAsync()
     {
         var start = TimeProvider.System.GetTimestamp();
-        if (_servers is RunningServers { Revision: > 1 and var revision })
+        if (_servers.RevisionOffset > 0)
         {
-            RecordPriorHistory(revision);
+            _history.Note("audit", () => $"shows the server's revision {_servers.RevisionOffset + 1} as revision 1");
         }
 
         await WorkAsync();
@@ -77,7 +78,8 @@ internal sealed class Round
 
         await _clients.DisposeAsync();
         var history = _history.Finish(final, converged: final is not null);
-        var verdict = new HistoryOracle(new OracleOptions { SingleMember = _servers.Count == 1 }).Judge(history);
+        var isFresh = _servers.Count == 1 && _servers.Support.Features.HasFlag(AdapterFeatures.FreshWatches);
+        var verdict = new HistoryOracle(new OracleOptions { SingleMember = isFresh }).Judge(history);
         if (verdict.IsUndecided)
         {
             // A soak test is one long round, so it would otherwise pass without a verdict.
@@ -97,7 +99,11 @@ internal sealed class Round
             [.. verdict.Violations.Concat(_violations).Where(broken => !_options.Except.Contains(broken.Law.Name))],
             _complaints,
             _notes,
-            TimeProvider.System.GetElapsedTime(start));
+            TimeProvider.System.GetElapsedTime(start))
+        {
+            LeftOut = [.. _servers.Support.LeftOut, .. _clients.Unimplemented],
+            HasFreshWatches = isFresh,
+        };
     }
 
     private async Task WorkAsync()
@@ -130,31 +136,11 @@ internal sealed class Round
         await Task.WhenAll(work, faults);
     }
 
-    /// <summary>
-    /// Records synthetic operations for the revisions before the round, which no client observed: a key that was
-    /// repeatedly written and finally deleted.
-    /// </summary>
-    private void RecordPriorHistory(long revision)
-    {
-        var key = Blob.Utf8("before");
-        for (var r = 2L; r < revision; r++)
-        {
-            var put = new PutRequest(key, Blob.Utf8($"before{r}"));
-            _history.Return(_history.Invoke(_story.Clients.Count, put), Outcome.Ok(new PutResponse(r, null)));
-        }
-
-        Request last = revision > 2 ? new DeleteRangeRequest(KeyRange.Of(key)) : new PutRequest(key, default);
-        Response answer = revision > 2 ? new DeleteRangeResponse(revision, 1, []) : new PutResponse(revision, null);
-        _history.Return(_history.Invoke(_story.Clients.Count, last), Outcome.Ok(answer));
-        var compact = _history.Invoke(_story.Clients.Count, new CompactRequest(revision));
-        _history.Return(compact, Outcome.Ok(new CompactResponse(revision)));
-    }
-
     /// <summary>Checks that all members hold identical data.</summary>
     private async Task CompareAsync(long revision)
     {
         var begin = TimeProvider.System.GetTimestamp();
-        while (true)
+        while (_servers.CanCompare)
         {
             var hashes = await _servers.HashAsync(revision);
             if (hashes.All(hash => hash is not null) && hashes.Distinct().Count() == 1)

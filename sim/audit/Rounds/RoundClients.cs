@@ -1,6 +1,7 @@
 using Grpc.Net.Client;
 using Vigil.Client;
 using Vigil.Client.Hosting;
+using Vigil.Seams.Hosting;
 using Vigil.Sim.Harness;
 
 namespace Vigil.Sim.Audit;
@@ -35,13 +36,15 @@ internal sealed class RoundClients : IAsyncDisposable
     /// <param name="lane">The thread that they run on.</param>
     /// <param name="history">Records what they observe.</param>
     /// <param name="fail">Called for violations that the history does not show.</param>
+    /// <param name="options">How strictly to check.</param>
     public RoundClients(
         AuditPlan story,
         AuditServers servers,
         IReadOnlyList<int> first,
         Lane lane,
         HistoryRecorder history,
-        Action<Law, string> fail)
+        Action<Law, string> fail,
+        RoundOptions options)
     {
         _story = story;
         _lane = lane;
@@ -69,18 +72,23 @@ internal sealed class RoundClients : IAsyncDisposable
             [
                 .. Enumerable.Range(place, count).Select(i => servers.UrlFor(name, i % servers.Count)),
             ];
-            var connected = Connect(client, urls);
-            var stream = GrpcChannel.ForAddress(urls[0], new GrpcChannelOptions
-            {
-                HttpHandler = new SocketsHttpHandler { UseProxy = false },
-                DisposeHttpClient = true,
-            });
-            _streams.Add(stream);
+            var connected = Connect(client, urls, servers.RevisionOffset);
+            _streams.Add(AuditServers.OpenChannel(urls[0]));
+            var stream = new RevisionShift(_streams[^1].CreateCallInvoker(), servers.RevisionOffset);
             return new SimClient(
-                number, new ClientScript([]), lane, TimeProvider.System, connected, stream.CreateCallInvoker(), history,
-                leases, fail, restsMs: 5, thinksMs: 0, operators: null);
+                number, new ClientScript([]), lane, TimeProvider.System, connected, [stream], history, leases, fail,
+                restsMs: 5, thinksMs: 0, operators: null)
+            {
+                // The revision that emptied the store has events, which are not of this round.
+                MinWatchStart = servers.RevisionOffset > 0 ? 2 : 1,
+                OnUnimplemented =
+                    options.IsStrict ? null : call => Unimplemented.Add($"{call}, because it is unimplemented"),
+            };
         }
     }
+
+    /// <summary>The calls that the servers have turned out to lack.</summary>
+    public HashSet<string> Unimplemented { get; } = [];
 
     /// <summary>
     /// Completes when a client begins a step. The index after the last step stands for the end of the script.
@@ -111,12 +119,11 @@ internal sealed class RoundClients : IAsyncDisposable
         _all.ForEach(client => client.Hurry(wakes: true));
     }
 
-    /// <summary>Puts a value to every key, which every live watch of puts must receive.</summary>
-    public Task<Outcome> PutAllAsync() =>
-        TakeAsync(new TxnStep(0, TxnCondition.None, [.. Enumerable.Range(0, Keys)], [], false));
+    /// <summary>Sends a request that is not of any script.</summary>
+    public Task<Outcome> CallAsync(Model.Request request) => _last.CallAsync(request);
 
-    /// <summary>Deletes every key, which every live watch of deletions must receive.</summary>
-    public Task<Outcome> DeleteAllAsync() => TakeAsync(new DeleteStep(0, Keys, true));
+    /// <summary>Puts a unique value to a key.</summary>
+    public Task<Outcome> PutAsync(int key) => TakeAsync(new PutStep(key, PrevKv: false));
 
     /// <summary>Returns the store's revision; null when no server responds.</summary>
     public async Task<long?> ReadRevisionAsync() => (await _last.ReadNewestAsync())?.Revision;
@@ -154,22 +161,30 @@ internal sealed class RoundClients : IAsyncDisposable
         return ValueTask.CompletedTask;
     }
 
-    private static VigilClient Connect(AuditClient client, string[] urls) => VigilChannel.Connect(
-        urls,
-        new VigilClientOptions
+    private static VigilClient Connect(AuditClient client, string[] urls, long revisionOffset)
+    {
+        var options = new VigilClientOptions
         {
             AttemptsMax = 40,
             BackoffMax = TimeSpan.FromMilliseconds(100),
             RequireLeader = client.RequiresLeader,
             MergeWatches = client.MergesWatches,
-        },
-        new VigilChannelOptions
+            WatchStartDelay = TimeSpan.FromMilliseconds(1),
+        };
+        var channelOptions = new VigilChannelOptions
         {
             // etcd disconnects clients that ping more often than every five seconds.
             KeepAliveTime = TimeSpan.FromSeconds(6),
             KeepAliveTimeout = TimeSpan.FromSeconds(4),
             ReconnectPauseMax = TimeSpan.FromMilliseconds(50),
+        };
+        var connections = new Connections(url =>
+        {
+            var channel = VigilChannel.Open(url, channelOptions.Check(), new ClientTls(new VigilTlsOptions(), null));
+            return (new RevisionShift(channel.CreateCallInvoker(), revisionOffset), channel);
         });
+        return new VigilClient(urls, connections, options, TimeProvider.System, new OsEntropy(), new PoolSpawner());
+    }
 
     private async Task<Outcome> TakeAsync(ScriptStep step)
     {

@@ -9,6 +9,9 @@ internal sealed record RoundOptions
     /// </summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(20);
 
+    /// <summary>The features that the server lacks, and that no script may use.</summary>
+    public Etcd.AdapterFeatures Excluded { get; init; }
+
     /// <summary>Known violations: the laws that are not checked.</summary>
     public IReadOnlyList<string> Except { get; init; } = [];
 

@@ -27,6 +27,12 @@ internal sealed record RoundResult(
     /// <summary>The members' logs by file name, if the audit owns the processes.</summary>
     public IReadOnlyDictionary<string, string> Logs { get; init; } = new SortedDictionary<string, string>();
 
+    /// <summary>What the round didn't check, each with the reason.</summary>
+    public IReadOnlyCollection<string> LeftOut { get; init; } = [];
+
+    /// <summary>Whether no watch could be served by a member that lags behind.</summary>
+    public bool HasFreshWatches { get; init; }
+
     /// <summary>True when there were no violations or other failures.</summary>
     public bool Holds => Violations.Count == 0 && Complaints.Count == 0;
 

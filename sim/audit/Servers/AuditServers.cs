@@ -1,6 +1,8 @@
 using Grpc.Core;
+using Grpc.Net.Client;
 using Vigil.Client;
 using Vigil.Client.Hosting;
+using Vigil.Sim.Etcd;
 
 namespace Vigil.Sim.Audit;
 
@@ -10,6 +12,7 @@ namespace Vigil.Sim.Audit;
 internal abstract class AuditServers : IAsyncDisposable
 {
     private static readonly TimeSpan Quick = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(10);
 
     private readonly List<TcpProxy> _proxies = [];
     private readonly VigilClient[] _operators;
@@ -32,6 +35,19 @@ internal abstract class AuditServers : IAsyncDisposable
     /// <summary>The members' client URLs, bypassing the proxies.</summary>
     public IReadOnlyList<string> Urls => _urls;
 
+    /// <summary>The revision of the empty store when the round begins, minus 1.</summary>
+    public long RevisionOffset { get; protected set; }
+
+    /// <summary>What the members support. It is known after <see cref="ProbeAsync"/>.</summary>
+    public Support Support { get; protected set; } = new(AdapterFeatures.All);
+
+    /// <summary>Whether there are several members, and they report the hash of their history.</summary>
+    public bool CanCompare
+    {
+        get => field && Count > 1;
+        private set;
+    } = true;
+
     /// <summary>All links.</summary>
     public Links Links { get; } = new(TimeProvider.System);
 
@@ -40,6 +56,10 @@ internal abstract class AuditServers : IAsyncDisposable
 
     /// <summary>The name of a member in links and logs.</summary>
     public static string NameOf(int member) => $"{(char)('a' + member)}";
+
+    /// <summary>Opens a connection that doesn't use the client library.</summary>
+    public static GrpcChannel OpenChannel(string url) => GrpcChannel.ForAddress(
+        url, new() { HttpHandler = new SocketsHttpHandler { UseProxy = false }, DisposeHttpClient = true });
 
     /// <summary>An operator's client that calls one member directly, bypassing the proxies.</summary>
     public VigilClient Operator(int member) => _operators[member];
@@ -124,12 +144,45 @@ internal abstract class AuditServers : IAsyncDisposable
         return member == AuditFault.Leader ? leader : leader == 0 ? Count - 1 : 0;
     }
 
+    /// <summary>Finds out which calls the members have.</summary>
+    /// <param name="excluded">The features that the user has excluded.</param>
+    /// <exception cref="AuditException">A member accepts a compaction at a future revision.</exception>
+    public async Task ProbeAsync(AdapterFeatures excluded)
+    {
+        using var channel = OpenChannel(_urls[0]);
+        Support = await Support.Without(excluded, "they are excluded").ProbeAsync(channel.CreateCallInvoker(), HasAsync);
+        if (Count > 1 && !await HasAsync(stop => _operators[0].HashKvAsync(revision: 0, stop)))
+        {
+            CanCompare = false;
+            Support = Support with { LeftOut = [.. Support.LeftOut, "MembersAgree, because HashKV is unimplemented"] };
+        }
+
+        async Task<bool> HasAsync(Func<CancellationToken, Task> call)
+        {
+            using var timeout = new CancellationTokenSource(ProbeTimeout);
+            try
+            {
+                await call(timeout.Token);
+                return true;
+            }
+            catch (RpcException failure)
+            {
+                // A call that fails for another reason counts as supported, so the round reports it.
+                return failure.StatusCode != StatusCode.Unimplemented;
+            }
+            catch (Harness.BrokenException broken)
+            {
+                throw new AuditException(broken.Message, broken);
+            }
+        }
+    }
+
     /// <summary>The hash of each member's history up to a revision; null for one that does not respond.</summary>
     public async Task<uint?[]> HashAsync(long revision) => await Task.WhenAll(_operators.Select(async one =>
     {
         try
         {
-            return (uint?)(await one.HashKvAsync(revision, CancellationToken.None)).Hash;
+            return (uint?)(await one.HashKvAsync(revision + RevisionOffset, CancellationToken.None)).Hash;
         }
         catch (RpcException)
         {

@@ -6,7 +6,7 @@ namespace Vigil.Sim.Audit;
 internal static class AuditPlanGenerator
 {
     private static readonly Focus[] Each =
-        [Focus.Watch, Focus.Progress, Focus.Compaction, Focus.Lease, Focus.Members];
+        [Focus.Watch, Focus.Progress, Focus.Compaction, Focus.Lease, Focus.Members, Focus.Conformance];
 
     private const int ShortSeconds = 3;
 
@@ -59,7 +59,7 @@ internal static class AuditPlanGenerator
             settings[Setting.SnapshotCount] = random.Next(10, 500);
         }
 
-        AuditClient[] drawn = [.. clients];
+        AuditClient[] drawn = [.. focus == Focus.Conformance ? ConformancePlans.Draw(random, members) : clients];
         if (focus == Focus.Lease && random.Next(2) == 0)
         {
             // Add continuous writes: a leader without work can't be late with it.

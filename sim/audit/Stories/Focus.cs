@@ -23,6 +23,9 @@ internal enum Focus
     /// <summary>Three members with partitions, pauses, kills, snapshots and operators' requests.</summary>
     Members,
 
+    /// <summary>The workloads of the three main properties, with every option of requests and watches.</summary>
+    Conformance,
+
     /// <summary>One kill or pause after another, while clients work at full speed. Used only on request.</summary>
     Soak,
 }

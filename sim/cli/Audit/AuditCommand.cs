@@ -19,7 +19,7 @@ internal static class AuditCommand
     private static readonly Option<Focus> About = new("--focus")
     {
         Description = "The area that the clients and faults concentrate on: watch, progress, compaction, lease, "
-            + "members or soak. By default, the area changes from round to round.",
+            + "members, conformance or soak. By default, the area changes from round to round.",
         HelpName = "area",
     };
 
@@ -78,6 +78,7 @@ internal static class AuditCommand
         {
             Members, About, Seed, Rounds, Seconds, RoundSeconds, ShrinkSeconds, Out, Stop,
             AuditReplayCommand.Create(), AuditShrinkCommand.Create(), AuditDiffCommand.Create(),
+            AuditCheckCommand.Create(),
         };
         TargetOptions.AddTo(command);
         command.Excludes(TargetOptions.Endpoints, "applies only to members that the audit starts.", Members);

@@ -24,6 +24,11 @@ internal static class AuditTable
             text.AppendLine(CultureInfo.InvariantCulture, $"note ({times} times)  {note}");
         }
 
+        foreach (var what in run.LeftOut)
+        {
+            text.AppendLine(CultureInfo.InvariantCulture, $"left out  {what}");
+        }
+
         foreach (var found in run.Found)
         {
             text.AppendLine(

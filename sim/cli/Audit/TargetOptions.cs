@@ -69,10 +69,19 @@ internal static class TargetOptions
         HelpName = "property",
     };
 
+    public static readonly Option<Sim.Etcd.AdapterFeatures[]> Without = new("--without")
+    {
+        Description = "The features that the server lacks, such as Sorting or SharedStreams. A call that fails with "
+            + "Unimplemented is left out without this option.",
+        AllowMultipleArgumentsPerToken = true,
+        HelpName = "feature",
+    };
+
     /// <summary>Adds the options to a command.</summary>
     public static void AddTo(Command command)
     {
-        foreach (var option in new Option[] { Etcd, Vigil, Server, Endpoints, Wipe, DataDir, Timeout, Strict, Except })
+        Option[] options = [Etcd, Vigil, Server, Endpoints, Wipe, DataDir, Timeout, Strict, Except, Without];
+        foreach (var option in options)
         {
             command.Options.Add(option);
         }
@@ -110,6 +119,8 @@ internal static class TargetOptions
             Timeout = TimeSpan.FromSeconds(parsed.GetValue(Timeout)),
             IsStrict = parsed.GetValue(Strict),
             Except = Laws(parsed.GetValue(Except) ?? []),
+            Excluded = (parsed.GetValue(Without) ?? [])
+                .Aggregate(Sim.Etcd.AdapterFeatures.None, (all, one) => all | one),
         };
         if (endpoints.Length == 0 && !onlyKills && !OperatingSystem.IsLinux())
         {

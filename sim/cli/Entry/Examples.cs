@@ -13,6 +13,7 @@ internal static class Examples
             "audit --etcd /usr/bin/etcd --members 3 --focus members --rounds 20",
             "audit --endpoints http://127.0.0.1:2379 --focus watch",
         ],
+        ["audit check"] = ["audit check docs/audit/gap.history.json"],
         ["audit diff"] = ["audit diff --vigil /usr/local/bin/vigil --rounds 20"],
         ["audit replay"] = ["audit replay docs/audit/tombstone.story.json --etcd /usr/bin/etcd --runs 10"],
         ["audit shrink"] = ["audit shrink audits/…/Unique.story.json --etcd /usr/bin/etcd --seconds 60"],

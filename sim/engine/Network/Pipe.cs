@@ -292,13 +292,17 @@ internal sealed class Pipe
         Hold();
     }
 
+    /// <inheritdoc cref="SimNetwork.CancelsAbortedCalls"/>
+    public bool CancelsWhenAborted => _network.CancelsAbortedCalls;
+
     /// <summary>The exception of .NET's gRPC libraries for a write on a stream that has ended.</summary>
     /// <remarks>
     /// A client gets the call's status, or the transport's own exception if there is none yet. A service is not told
     /// more than that the call is over.
     /// </remarks>
     private Exception WriteFailure(Status status, bool hasWaited) =>
-        !IsOfRequests && hasWaited ? new OperationCanceledException("The connection was aborted.")
+        !IsOfRequests && (hasWaited || CancelsWhenAborted)
+            ? new OperationCanceledException("The connection was aborted.")
         : !IsOfRequests ? new InvalidOperationException("Can't write the message because the request is complete.")
         : status.DebugException is HttpRequestException transport ? transport
         : new RpcException(status);

@@ -38,6 +38,12 @@ internal sealed class SimNetwork
     /// <summary>The behavior of every link without faults. Set only before the first connection.</summary>
     public LinkOptions Options { get; set; }
 
+    /// <summary>
+    /// Whether a service that uses a call after its client has left gets a cancellation. Otherwise, it gets the
+    /// exceptions of ASP.NET Core, which fail the execution unless the service handles them.
+    /// </summary>
+    public bool CancelsAbortedCalls { get; set; }
+
     /// <summary>Records every message; null for no recording. Set before the first call.</summary>
     public MessageLog? Log { get; init; }
 

@@ -146,7 +146,10 @@ internal sealed class Scheduler(ChoiceStream choices)
 
     /// <summary>Advances time until a step is enabled; false when the run is over.</summary>
     internal bool CanStep(Task end, int maxSteps) =>
-        !end.IsCompleted && Steps < maxSteps && !IsTimeStuck && (_enabled.Count > 0 || Advance());
+        !end.IsCompleted && Steps - ExtraSteps < maxSteps && !IsTimeStuck && (_enabled.Count > 0 || Advance());
+
+    /// <summary>The steps that the limit doesn't count, because Vigil has generated the work.</summary>
+    internal int ExtraSteps { get; set; }
 
     /// <summary>
     /// Runs the steps when the code has threads of its own and may block; null when all steps run on the thread that

@@ -58,6 +58,7 @@ internal sealed class BreadthFirstSearch<TState, TAction>(StateSpace<TState, TAc
             Limit = _failure is null ? _limit : StateSearchLimit.None,
             Counterexample = _failure is null ? null : Retrace(_failure),
             Unreached = space.Unreached,
+            LeftOut = [.. space.LeftOut],
             ComponentSteps = space.Components.Sum(static component => component.Steps),
             Audit = isAudited ? HashAudit.Of(space.Components, options.MaxAuditedSteps) : default,
         };

@@ -78,7 +78,7 @@ public abstract class StateSearch
             throw new InvalidOperationException($"{reason} The result is {result}.");
         }
 
-        TestSettings.PrintWarnings(name, string.Concat(result.LeftOut.Select(static what => $"\nleft out: {what}")));
+        TestSettings.PrintWarnings(name, TestSettings.ListLeftOut(result.LeftOut));
         return result;
     }
 

@@ -17,6 +17,9 @@ internal abstract class StateSpace
     /// <summary>The required situations that haven't occurred in any state or transition so far.</summary>
     public virtual IReadOnlyList<string> Unreached => [];
 
+    /// <inheritdoc cref="StateSearchResult.LeftOut"/>
+    public virtual IEnumerable<string> LeftOut => [];
+
     /// <summary>Whether every cycle of fair actions violates liveness.</summary>
     public virtual bool MustRest => true;
 

@@ -30,6 +30,9 @@ internal sealed record FaultTally
     /// <summary>Advice about the checks and faults that were off.</summary>
     public MarkCounts Advice { get; } = new();
 
+    /// <summary>What a check has left out, each with the reason.</summary>
+    public MarkCounts LeftOut { get; } = new();
+
     /// <summary>The situations that aimed faults have caused.</summary>
     public SituationTally Situations { get; } = new();
 
@@ -54,6 +57,7 @@ internal sealed record FaultTally
         Expected.Add(other.Expected);
         Advice.Add(other.Advice);
         Situations.Add(other.Situations);
+        LeftOut.Add(other.LeftOut);
     }
 
     /// <summary>Describes the counts, in clauses for a result line.</summary>
@@ -67,6 +71,11 @@ internal sealed record FaultTally
         if (Situations.Describe() is { } situations)
         {
             yield return situations;
+        }
+
+        if (LeftOut.All.Count > 0)
+        {
+            yield return $"left out: {string.Join("; ", LeftOut.All.Keys)}";
         }
 
         if (Restarts.All.Count > 0)

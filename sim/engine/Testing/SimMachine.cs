@@ -97,6 +97,9 @@ public sealed class SimMachine
 
     internal MachineOptions Options { get; }
 
+    /// <summary>Whether it runs a client of a check, which <see cref="SimWorld.Disturb"/> must not end.</summary>
+    internal bool IsOfCheck { get; set; }
+
     /// <summary>The virtual time of the last boot after a power cut; null if the machine never lost power.</summary>
     internal TimeSpan? BootedAt { get; private set; }
 

@@ -21,7 +21,6 @@ public sealed class SimWorld
     private readonly List<(string Law, Func<bool> Holds)> _laws = [];
     private readonly TraceRecorder? _trace;
     private readonly Action<Broken> _onBroken;
-    private int _disturbances;
 
     internal SimWorld(
         Scheduler scheduler, string test, LinkOptions link, TraceRecorder? trace, Action<Broken> onBroken)
@@ -47,6 +46,9 @@ public sealed class SimWorld
 
     /// <summary>Applies faults, and writes them to the trace.</summary>
     internal SimFaults Faults { get; }
+
+    /// <summary>The task of each call of <see cref="Disturb"/> so far.</summary>
+    internal List<Task> Disturbances { get; } = [];
 
     internal MarkCounts Marks { get; } = new();
 
@@ -238,8 +240,9 @@ public sealed class SimWorld
     /// <returns>A task that completes when the last fault has ended.</returns>
     public Task Disturb(DisturbanceOptions? options = null)
     {
-        var disturbance = new WorldFaults(this, options ?? new DisturbanceOptions(), ++_disturbances);
-        return _test.Spawn("disturbance", disturbance.RunAsync);
+        var disturbance = new WorldFaults(this, options ?? new DisturbanceOptions(), Disturbances.Count + 1);
+        Disturbances.Add(_test.Spawn("disturbance", disturbance.RunAsync));
+        return Disturbances[^1];
     }
 
     /// <summary>Notes the names that a fault uses, so that a name without a machine is reported.</summary>

@@ -87,7 +87,7 @@ public static class Simulation
     {
         ArgumentNullException.ThrowIfNull(test);
         var result = Check(test, options ?? new SimulationOptions(), name, TestSettings.OfProcess());
-        TestSettings.PrintWarnings(name, result?.Warnings ?? "");
+        TestSettings.PrintWarnings(name, result?.Warnings + TestSettings.ListLeftOut(result?.LeftOut ?? []));
         return result;
     }
 

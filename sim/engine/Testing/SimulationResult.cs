@@ -44,6 +44,9 @@ public sealed record SimulationResult(
     /// </remarks>
     public string? Incomplete => Faults.Gap;
 
+    /// <summary>Gets what a conformance check didn't check, each with the reason.</summary>
+    public IReadOnlyList<string> LeftOut => [.. Faults.LeftOut.All.Keys];
+
     /// <summary>
     /// Returns the number of faults of the specified kinds that <see cref="SimWorld.Disturb"/> injected.
     /// </summary>

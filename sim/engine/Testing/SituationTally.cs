@@ -9,6 +9,9 @@ internal sealed record SituationTally
 
     /// <summary>The required percentage of each situation, summed over the executions.</summary>
     private readonly MarkCounts _required = new();
+
+    /// <summary>The same for situations that generated workloads reach by chance.</summary>
+    private readonly MarkCounts _expected = new();
     private long _executions;
 
     /// <summary>Describes the first required situation that was too rare; null if there is none.</summary>
@@ -19,6 +22,16 @@ internal sealed record SituationTally
             $"{required.Key} occurred in {_occurred[required.Key]:n0} of {_executions:n0} executions, but the test "
                 + $"requires {required.Value / _executions}%. Check that the clients and the enabled faults can cause "
                 + $"this situation, or lower the share."))
+        .FirstOrDefault() ?? UnlikelyShortfall;
+
+    /// <summary>A count three standard deviations below its expectation isn't bad luck.</summary>
+    private string? UnlikelyShortfall => _expected.All
+        .Select(static expected => (Name: expected.Key, Count: expected.Value / 100.0))
+        .Where(expected => _occurred[expected.Name] < expected.Count - (3 * Math.Sqrt(expected.Count)))
+        .Select(expected => string.Create(
+            CultureInfo.InvariantCulture,
+            $"The situation \"{expected.Name}\" occurred in {_occurred[expected.Name]:n0} of {_executions:n0} "
+            + $"executions, but the check needs {expected.Count:n0}. Look for calls that always fail."))
         .FirstOrDefault();
 
     /// <summary>Begins to count the situations of one execution.</summary>
@@ -44,11 +57,20 @@ internal sealed record SituationTally
     public void Require(string situation, int percent) =>
         _required.Add(situation, Math.Max(0, percent - _required[situation]));
 
+    /// <summary>Records whether a situation occurred, and the chance that it must have in this execution.</summary>
+    public void Expect(string situation, bool hasOccurred, int percent)
+    {
+        _executions = 1;
+        _occurred.Add(situation, hasOccurred ? 1 : 0);
+        _expected.Add(situation, percent);
+    }
+
     /// <summary>Adds the counts of other executions.</summary>
     public void Add(SituationTally other)
     {
         _occurred.Add(other._occurred);
         _required.Add(other._required);
+        _expected.Add(other._expected);
         _executions += other._executions;
     }
 

@@ -127,8 +127,9 @@ internal sealed class WorldFaults
     /// <summary>Chooses a fault; null if there is no machine or link for its kind.</summary>
     private Fault? Draw(ProgramCall? call, bool isAimed)
     {
-        SimMachine[] machines = [.. _world.Machines.Where(MayStrike)];
         var kind = _kinds[_world.Fault("fault.kind", _kinds.Length)];
+        var endsProcess = (Crashes | Disturbances.Stop).HasFlag(kind);
+        SimMachine[] machines = [.. _world.Machines.Where(one => MayStrike(one) && !(endsProcess && one.IsOfCheck))];
         var affectsLinks = LinkFaults.HasFlag(kind);
 
         // A group is separated from all machines, also from those that the options don't list.
@@ -139,7 +140,7 @@ internal sealed class WorldFaults
             return null;
         }
 
-        var target = call?.Machine is { IsAlive: true } calling
+        var target = call?.Machine is { IsAlive: true } calling && !(endsProcess && calling.IsOfCheck)
             ? calling
             : machines[_world.Fault("fault.machine", machines.Length)];
         ends.Remove(target.Name);

@@ -6,51 +6,29 @@ using Vigil.Sim.Testing;
 namespace Vigil.Sim.Harness;
 
 /// <summary>
-/// One run of the whole system (servers, clients, network and faults) under one scheduler, judged at the end.
+/// The <see cref="ConformanceCheck"/> of Vigil's own servers and client library. It adds the checks that look inside
+/// them, and requires all tasks to finish.
 /// </summary>
-/// <remarks>
-/// There are two phases. In the first, faults are injected while the clients run their scripts. In the second, every
-/// fault is healed; within bounded virtual time every watch must have delivered all its events, and all tasks must
-/// finish.
-/// </remarks>
-internal sealed class Execution
+internal sealed class Execution : ConformanceCheck
 {
-    private static readonly HistoryOracle Oracle = new();
-
-    /// <summary>The oracle for clusters, where a watch may be served by a member that lags behind.</summary>
-    private static readonly HistoryOracle ClusterOracle = new(new OracleOptions { SingleMember = false });
-
-    private readonly Workload _workload;
-    private readonly PhaseTimes _times;
     private readonly ChoiceStream _choices;
     private readonly Scheduler _scheduler;
     private readonly SimNetwork _network;
-    private readonly HistoryRecorder _history;
     private readonly SimProcess _driver;
     private readonly SimCluster _servers;
     private readonly FaultInjector _faults;
-    private readonly List<SimClient> _clients = [];
     private readonly LeaseBook _leases = new();
-    private readonly List<Violation> _failures = [];
     private readonly WatcherTrace? _watchers;
-    private long? _finalRevision;
-    private bool _hasConverged;
     private TimeSpan _busy;
     private ulong? _class;
 
     private Execution(SimWorld world, Workload workload, ActiveMutant mutants, MessageLog? log, StepTrace? trace)
+        : base(world, workload, log is null ? null : log.Recorded)
     {
-        _workload = workload;
-        _times = PhaseTimes.Of(workload);
         _scheduler = world.Scheduler;
         _choices = _scheduler.Choices;
         _network = world.Network;
-        _network.Options = new LinkOptions
-        {
-            LatencyMin = TimeSpan.FromMilliseconds(workload.World.Latencies > 1 ? 1 : 0),
-            Latencies = workload.World.Latencies,
-            WindowBytes = workload.World.WindowBytes,
-        };
+        _network.Options = LinkOf(workload.World);
         if (workload.Faults.Any(fault => fault.Kind == FaultKind.HostilePeer))
         {
             _network.Tap = new Wiretap(_network, SimCluster.PeerMethods);
@@ -58,19 +36,15 @@ internal sealed class Execution
 
         _driver = world.Test;
         _driver.OnFailure = Failed;
-        _history = new HistoryRecorder(_driver.Clock, workload.World.FastestDrift)
-        {
-            OnRecorded = log is null ? null : log.Recorded,
-        };
         _servers = SimCluster.Start(_scheduler, _network, ClusterPlan.Of(workload.World, mutants, Failed, Fail) with
         {
             MayLackMemory = workload.Faults.Any(static fault => fault.Kind == FaultKind.LowMemory),
-            OnNote = _history.Note,
-            NewCompaction = RecordedCompactionPolicy.FactoryFor(workload.World, _history, Fail),
+            OnNote = History.Note,
+            NewCompaction = RecordedCompactionPolicy.FactoryFor(workload.World, History, Fail),
         });
         for (var i = 0; i < workload.Clients.Count; i++)
         {
-            _clients.Add(NewClient(i, workload.Clients[i]));
+            Clients.Add(NewClient(i, workload.Clients[i]));
         }
 
         if (trace is not null)
@@ -78,18 +52,15 @@ internal sealed class Execution
             _scheduler.OnStep = lane => trace.Add(lane, Digest());
         }
 
-        _faults = new FaultInjector(
-            workload.Faults, _servers, _network, _history, _driver,
-            client => _clients[client % _clients.Count].Process,
-            (client, step) => _clients[client % _clients.Count].TakeBeside(step));
+        _faults = CreateInjector(_network);
         if (workload.World.BuffersBytesMax < new WorldOptions().BuffersBytesMax)
         {
-            _scheduler.OnStep += new EvictionNotes(_servers, _history).AfterStep;
+            _scheduler.OnStep += new EvictionNotes(_servers, History).AfterStep;
         }
 
         if (_servers.HasMembers && !workload.World.HasOlderMember)
         {
-            _scheduler.OnStep += new LeaseTimeCheck(_servers, _history, _scheduler, Fail).AfterStep;
+            _scheduler.OnStep += new LeaseTimeCheck(_servers, History, _scheduler, Fail).AfterStep;
         }
 
         if (log is not null)
@@ -100,6 +71,9 @@ internal sealed class Execution
             _scheduler.OnStep += _ => _servers.Servers.ToList().ForEach(one => _watchers.Observe(one.Name, one.Store));
         }
     }
+
+    /// <inheritdoc/>
+    protected override IServers Servers => _servers;
 
     /// <summary>Runs a workload and judges it.</summary>
     /// <param name="workload">The clients' scripts and the faults.</param>
@@ -129,7 +103,7 @@ internal sealed class Execution
         }
 
         var execution = new Execution(test.World, workload, mutants, log, trace);
-        switch (test.Run(_ => execution.DriveAsync(), seed))
+        switch (test.Run(_ => execution.RunAsync(), seed))
         {
             case { Key: Broken.Deadlock or Broken.StepLimit }:
                 var waiting = execution.DescribeWaiting();
@@ -156,42 +130,95 @@ internal sealed class Execution
     {
         var workload = scope.Draw(world.Scheduler.Choices);
         var execution = new Execution(world, workload, mutants: default, log: null, trace: null);
-        await execution.DriveAsync();
+        await execution.RunAsync();
         if (execution.Judge().Violations is [var first, ..])
         {
             world.Fail(first.Law.Name, first.Message);
         }
     }
 
+    /// <inheritdoc/>
+    protected override void AfterScripts()
+    {
+        _busy = _scheduler.Now;
+        var installs = _servers.Members.Sum(static one => one.Counts.SnapshotsInstalled);
+        ShortFaultCheck.Check(Workload, History.Finish(null, converged: false), installs, Fail);
+    }
+
+    /// <inheritdoc/>
+    protected override Task HealAsync()
+    {
+        if (Workload.World.FreezesWhenQuiet)
+        {
+            _choices.Freeze();
+            _class = _scheduler.Causality.Class;
+        }
+
+        _network.Heal();
+        _servers.StartAll();
+        return Task.CompletedTask;
+    }
+
+    /// <inheritdoc/>
+    protected override Task RestAsync(TimeSpan calm) => _servers.HasMembers
+        ? new IdleWait(_servers, _network, _driver.Clock).WaitAsync(calm, Times.Healing)
+        : base.RestAsync(calm);
+
+    /// <inheritdoc/>
+    protected override async Task<SimClient> PrepareFinalReadAsync()
+    {
+        await new MemberOperator(_servers, _network, _driver).PromoteRemainingAsync(Fail);
+        await LoseAsync();
+        await ProbeAsync();
+        return NewClient(Clients.Count, new ClientScript([]));
+    }
+
+    /// <inheritdoc/>
+    protected override async Task<Model.RangeResponse?> ReadAllAsync(SimClient reader)
+    {
+        // After a cluster was forced, more of a client's endpoints may be gone than a call has attempts.
+        var gone = _servers.Founders.Count(static founder => founder.HasRetired);
+        var isOutnumbered = gone >= Maker.OptionsOf(Clients.Count).AttemptsMax;
+        return await reader.ReadNewestAsync() ?? (isOutnumbered ? await reader.ReadNewestAsync() : null);
+    }
+
+    /// <inheritdoc/>
+    protected override void AfterFinalRead()
+    {
+        if (!_servers.HasMembers)
+        {
+            // The wait was longer than three progress notification intervals. In a cluster it is shorter than one.
+            Clients.ForEach(client => client.CheckNotified(FinalRevision ?? 0));
+        }
+    }
+
     private ExecutionReport Judge()
     {
-        var history = _history.Finish(_finalRevision, _hasConverged);
-        var verdict = (_workload.World.Members == 0 ? Oracle : ClusterOracle).Judge(history);
-        verdict.RequireDecision(Fail);
+        var (history, verdict) = Judge(hasOneMember: !_servers.HasMembers);
         HashCheck.Check(history.Hashes, verdict.AppliedUnknownWrites == 0 ? verdict.Order : null, Fail);
         var coverage = CoverageFinder.History(
-            history, verdict.Order, _servers.Totals, [.. _clients.Select(client => client.Shared)]);
+            history, verdict.Order, _servers.Totals, [.. Clients.Select(client => client.Shared)]);
         coverage.Add(_faults.Reached);
         coverage.Reach(CoveragePoint.AlarmDisarmed, _servers.Alarms.Disarmed);
-        BatchSizeCheck.Check(history, _workload.World, Fail);
+        BatchSizeCheck.Check(history, Workload.World, Fail);
         CoverageFinder.Reach(coverage, _servers);
-        coverage.Reach(CoveragePoint.ClockDrift, _workload.World.ServerDrift != _workload.World.ClientDrift ? 1 : 0);
+        coverage.Reach(CoveragePoint.ClockDrift, Workload.World.ServerDrift != Workload.World.ClientDrift ? 1 : 0);
         foreach (var stats in _servers.Stores.Select(store => store.ReadStats()))
         {
             _choices.Note((ulong)stats.Revision);
             _choices.Note((ulong)stats.Keys);
         }
 
-        _choices.Note((ulong)_history.Seq);
+        _choices.Note((ulong)History.Seq);
         return new ExecutionReport(
-            _workload,
+            Workload,
             _choices.Made,
             _choices.Hash,
             _class ?? _scheduler.Causality.Class,
             _scheduler.Steps,
             _scheduler.Now,
             _watchers?.Annotate(history, verdict.Violations) ?? history,
-            [.. verdict.Violations, .. _failures],
+            ViolationsOf(verdict),
             coverage)
         {
             Lanes = _scheduler.Lanes,
@@ -204,7 +231,7 @@ internal sealed class Execution
     private ulong Digest()
     {
         var digest = StepId.Mix(_choices.Hash, (ulong)_scheduler.Now.Ticks);
-        digest = StepId.Mix(digest, (ulong)_history.Seq);
+        digest = StepId.Mix(digest, (ulong)History.Seq);
         foreach (var stats in _servers.Stores.Select(store => store.ReadStats()))
         {
             digest = StepId.Mix(digest, (ulong)stats.Revision);
@@ -216,13 +243,12 @@ internal sealed class Execution
     }
 
     /// <remarks>The history is judged as a whole, so a violation does not end the execution.</remarks>
-    private async Task DriveAsync()
+    private async Task RunAsync()
     {
         try
         {
-            await InjectAsync();
-            await ConvergeAsync();
-            await EndAsync();
+            await DriveAsync(_faults);
+            await CheckAtEndAsync();
         }
         catch (Exception failure)
         {
@@ -230,75 +256,27 @@ internal sealed class Execution
         }
     }
 
-    /// <summary>Injects the faults while the clients run their scripts.</summary>
-    private async Task InjectAsync()
-    {
-        await _faults.RunBesideAsync("nemesis", () => WithinAsync(
-            SpawnAll("script", client => client.RunScriptAsync()), _times.Script, "the clients' scripts"));
-        _busy = _scheduler.Now;
-        var installs = _servers.Members.Sum(static one => one.Counts.SnapshotsInstalled);
-        ShortFaultCheck.Check(_workload, _history.Finish(null, converged: false), installs, _failures.Add);
-        await Task.Delay(_times.Quiet, _driver.Clock);
-        if (_workload.World.FreezesWhenQuiet)
-        {
-            _choices.Freeze();
-            _class = _scheduler.Causality.Class;
-        }
-    }
-
-    /// <summary>Heals all faults, then waits until every watch has delivered everything.</summary>
-    private async Task ConvergeAsync()
-    {
-        _network.Heal();
-        _servers.StartAll();
-        foreach (var client in _clients)
-        {
-            client.Hurry(wakes: _servers.HasMembers);
-        }
-
-        // Messages that were stuck in the network may still change the store, so the newest revision is read after
-        // them.
-        await RestAsync(PhaseTimes.CalmWithClients);
-        await new MemberOperator(_servers, _network, _driver).PromoteRemainingAsync(Fail);
-        await LoseAsync();
-        await ProbeAsync();
-        var reader = NewClient(_clients.Count, new ClientScript([]));
-        await WithinAsync(
-            reader.Process.Spawn("read newest", () => ReadNewestAsync(reader)),
-            _times.Healing,
-            "a read after healing");
-        if (!_servers.HasMembers)
-        {
-            // The wait was longer than three progress notification intervals. In a cluster it is shorter than one.
-            _clients.ForEach(client => client.CheckNotified(_finalRevision ?? 0));
-        }
-
-        await RestAsync(PhaseTimes.CalmAlone);
-        _hasConverged = true;
-        _history.End();
-    }
-
     /// <summary>
     /// Takes one member down if the workload asks for it, checks that the others stay available, and heals again.
     /// </summary>
     private async Task LoseAsync()
     {
-        if (_workload.World.Loss == MemberLoss.None || !_servers.HasMembers)
+        if (Workload.World.Loss == MemberLoss.None || !_servers.HasMembers)
         {
             return;
         }
 
-        var victim = _servers.Members[_workload.World.LosesLeader ? _servers.Resolve(-1) : _servers.Names.Count - 1];
+        var victim = _servers.Members[Workload.World.LosesLeader ? _servers.Resolve(-1) : _servers.Names.Count - 1];
         var operators = new MemberOperator(_servers, _network, _driver);
         var loss = new Availability(
-            _servers, operators, _network, _history, _scheduler, _driver, _workload.World, Fail);
+            _servers, operators, _network, History, _scheduler, _driver, Workload.World, Fail);
         if (loss.MayLose(victim))
         {
             var begin = _scheduler.Now;
-            await loss.CheckAsync(_workload.World.Loss, victim, _clients);
+            await loss.CheckAsync(Workload.World.Loss, victim, Clients);
             _busy += _scheduler.Now - begin;
             await RestAsync(PhaseTimes.CalmWithClients);
-            if (_workload.World.Mistake != OperatorMistake.None)
+            if (Workload.World.Mistake != OperatorMistake.None)
             {
                 await operators.RemoveUnstartedAsync(Fail);
                 await operators.PromoteRemainingAsync(Fail);
@@ -309,111 +287,46 @@ internal sealed class Execution
     /// <summary>Checks the client library and the servers' responses while there are no faults.</summary>
     private async Task ProbeAsync()
     {
-        if (!_workload.World.ProbesClient)
+        if (!Workload.World.ProbesClient)
         {
             return;
         }
 
-        var client = NewClient(_clients.Count, new ClientScript([]));
-        _clients.Add(client);
-        var probing = new Probing(_workload.World, _servers, _network, _history, _choices, Fail);
+        var client = NewClient(Clients.Count, new ClientScript([]));
+        Clients.Add(client);
+        var probing = new Probing(Workload.World, _servers, _network, History, _choices, Fail);
         await WithinAsync(
-            client.Process.Spawn("probe", () => probing.RunAsync(client, Maker.OptionsOf(_clients.Count - 1))),
+            client.Process.Spawn("probe", () => probing.RunAsync(client, Maker.OptionsOf(Clients.Count - 1))),
             PhaseTimes.Probing,
             "a check of the responses");
         await RestAsync(PhaseTimes.CalmWithClients);
     }
 
-    /// <summary>Waits until the system is idle.</summary>
-    /// <param name="calm">
-    /// How long a cluster must have been idle. A single server just waits for the healing time.
-    /// </param>
-    private Task RestAsync(TimeSpan calm) => _servers.HasMembers
-        ? new IdleWait(_servers, _network, _driver.Clock).WaitAsync(calm, _times.Healing)
-        : Task.Delay(_times.Healing, _driver.Clock);
-
-    private async Task ReadNewestAsync(SimClient reader)
+    /// <summary>Checks that no resources are left behind.</summary>
+    private async Task CheckAtEndAsync()
     {
-        // After a cluster was forced, more of a client's endpoints may be gone than a call has attempts.
-        var gone = _servers.Founders.Count(static founder => founder.HasRetired);
-        var isOutnumbered = gone >= Maker.OptionsOf(_clients.Count).AttemptsMax;
-        var answer = await reader.ReadNewestAsync() ?? (isOutnumbered ? await reader.ReadNewestAsync() : null);
-        if (answer is not { } newest)
-        {
-            var hadFaults = _history.Finish(null, converged: false).Faults.Count > 0;
-            var despiteHealing = hadFaults ? ", though all faults were healed" : "";
-            Fail(Law.Convergence, $"A read got no response{despiteHealing}. Still waiting: {DescribeWaiting()}.");
-            return;
-        }
-
-        _finalRevision = newest.Revision;
-        foreach (var kv in newest.Kvs)
-        {
-            if (kv.Lease != 0)
-            {
-                Fail(Law.LeaseEnds, $"Lease {kv.Lease} should have expired long ago, but {kv} still exists.");
-            }
-        }
-    }
-
-    /// <summary>Stops every watch, then checks that no resources are left behind.</summary>
-    private async Task EndAsync()
-    {
-        await WithinAsync(
-            SpawnAll("stop", client => client.StopWatchesAsync()), _times.Healing, "the end of the watches");
         _servers.InMemory?.Stop();
         await RestAsync(PhaseTimes.CalmAlone);
-        var checks = new FinalChecks(_workload.World, _servers, _history, _driver, Fail);
+        var checks = new FinalChecks(Workload.World, _servers, History, _driver, Fail);
         await checks.CheckStoresAsync();
         if (_servers.HasMembers)
         {
             await checks.CheckAndStopAsync(
-                member => WithinAsync(member.StopAsync(), _times.Healing, $"the stop of {member.Name}"));
+                member => WithinAsync(member.StopAsync(), Times.Healing, $"the stop of {member.Name}"));
 
             // The connections are closed by now; this gives the other ends time to notice.
-            await Task.Delay(_times.Healing, _driver.Clock);
+            await Task.Delay(Times.Healing, _driver.Clock);
         }
 
-        checks.CheckProcesses(_clients.Select(client => client.Process));
+        checks.CheckProcesses(Clients.Select(client => client.Process));
     }
-
-    private Task SpawnAll(string name, Func<SimClient, Task> body)
-    {
-        var join = new Join(_scheduler, _clients.Count);
-        foreach (var client in _clients)
-        {
-            _ = client.Process.Spawn(name, () => join.RunAsync(() => body(client)));
-        }
-
-        return WaitAsync();
-
-        async Task WaitAsync() => await join;
-    }
-
-    private async Task WithinAsync(Task work, TimeSpan time, string what)
-    {
-        using var stop = new CancellationTokenSource();
-        var first = await Task.WhenAny([work, Task.Delay(time, _driver.Clock, stop.Token)]);
-        if (first != work)
-        {
-            Fail(
-                Law.Convergence,
-                $"After {time.TotalSeconds:0} s of virtual time {what} had not ended. Still waiting: "
-                    + $"{DescribeWaiting()}.");
-        }
-
-        stop.Cancel();
-    }
-
-    private string DescribeWaiting() => Waiting.Describe(
-        _history.Finish(null, converged: false), _clients.Select(client => client.Process).Concat(_servers.Processes));
 
     private ClientFactory Maker => new(
-        _workload.World, _servers, _network, _history, _leases, _workload.IsCalm, Fail);
+        Workload.World, _servers, _network, History, _leases, Workload.IsCalm, Fail);
 
     private SimClient NewClient(int number, ClientScript script) =>
         Maker.Make(
-            number, script, NewProcess($"client-{number}", _workload.World.ClientDrift),
+            number, script, NewProcess($"client-{number}", Workload.World.ClientDrift),
             (to, process) => _faults.MoveLeaderAsync(to, process));
 
     private SimProcess NewProcess(string name, int drift = 0)
@@ -425,14 +338,4 @@ internal sealed class Execution
 
     private void Failed(string where, Exception failure) =>
         Fail(Law.InvariantHeld, $"{where}: {ExceptionText.Of(failure)}");
-
-    private void Fail(Law law, string message)
-    {
-        if (_failures.Count == 0)
-        {
-            _history.NoteViolation(law.Name);
-        }
-
-        _failures.Add(new Violation(law, message));
-    }
 }

@@ -27,7 +27,7 @@ namespace Vigil.Sim.Harness;
 [JsonDerivedType(typeof(StatusStep), "look")]
 internal abstract record ScriptStep;
 
-/// <summary>Puts a value that no other put of the execution uses.</summary>
+/// <summary>Puts a key. By default, no other put of the execution has the same value.</summary>
 /// <param name="Key">The key.</param>
 /// <param name="PrevKv">Whether to request the previous pair.</param>
 internal sealed record PutStep(int Key, bool PrevKv) : ScriptStep
@@ -39,6 +39,10 @@ internal sealed record PutStep(int Key, bool PrevKv) : ScriptStep
 
     /// <summary>The number of bytes to pad the value with.</summary>
     public int Padding { get; init; }
+
+    /// <summary>A value that other puts can have too; null for a unique value.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Value { get; init; }
 
     /// <summary>Whether to keep the key's current value.</summary>
     public bool IgnoreValue { get; init; }
@@ -266,7 +270,7 @@ internal sealed record WatchStep(int Key, int Count, int Back) : ScriptStep
 }
 
 /// <summary>
-/// Opens one stream with many watches, bypassing the client library. The stream is not reopened when it breaks.
+/// Opens one stream with many watches, bypassing the client library. By default, it is not reopened when it breaks.
 /// </summary>
 /// <param name="Watches">The watches. The first one determines the reader's pace.</param>
 internal sealed record StreamStep(IReadOnlyList<WatchStep> Watches) : ScriptStep
@@ -291,6 +295,36 @@ internal sealed record StreamStep(IReadOnlyList<WatchStep> Watches) : ScriptStep
 
     /// <summary>The total number of times that ended watches are created again with the same ID; 0 for never.</summary>
     public int Recreates { get; init; }
+
+    /// <summary>
+    /// Whether to behave like etcd's own client: create one watch at a time, accept the responses to other requests in
+    /// any order, and resume the watches on a new stream. <see cref="Pipelines"/> then has no effect.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Resumes { get; init; }
+
+    /// <summary>Turns each watch into a stream that resumes, so that no client library can hide a response.</summary>
+    public static ScriptStep WithoutLibrary(ScriptStep step) => step switch
+    {
+        WatchStep watch => new StreamStep([Raw(watch)])
+        {
+            AsksEvery = watch.AsksEvery,
+            Fragments = watch.Fragments,
+            Resumes = true,
+        },
+        StreamStep stream => stream with { Watches = [.. stream.Watches.Select(Raw)], Resumes = true },
+        _ => step,
+    };
+
+    private static WatchStep Raw(WatchStep watch) => watch with
+    {
+        Resync = false,
+        SnapshotFirst = false,
+        FromLast = false,
+        CrashAfter = 0,
+        AsksEvery = 0,
+        Fragments = false,
+    };
 }
 
 /// <summary>Stops one of the client's watches.</summary>

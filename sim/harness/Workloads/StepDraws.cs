@@ -73,7 +73,11 @@ internal sealed class StepDraws(WorkloadRandom random, WorkloadProfile profile, 
         var (first, count) = random.Chance("some keys", 40) ? (key, Width(key)) : (0, world.Keys);
         return step switch
         {
-            PutStep => new PutStep(key, random.Chance("prev", 50)) { Padding = random.OneOf("padding", [0, 0, 100]) },
+            PutStep => new PutStep(key, random.Chance("prev", 50))
+            {
+                Padding = random.OneOf("padding", [0, 0, 100]),
+                Value = random.Chance("repeated value", 25) ? random.OneOf("value", ["same", ""]) : null,
+            },
             DeleteStep => Delete(first, count),
             GetStep => Get(first, count, shapedPercent: 60) with { Serializable = random.Chance("serializable", 30) },
             TxnStep txn => txn with { Puts = Keys("puts") },

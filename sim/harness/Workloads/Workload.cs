@@ -10,6 +10,10 @@ internal sealed record Workload(
     /// <summary>The number of steps, including faults. Shrinking minimizes it.</summary>
     public int Size => Clients.Sum(client => client.Steps.Count) + Faults.Count;
 
+    /// <summary>Returns the workload with each step of its scripts replaced.</summary>
+    public Workload Select(Func<ScriptStep, ScriptStep> replace) =>
+        this with { Clients = [.. Clients.Select(client => new ClientScript([.. client.Steps.Select(replace)]))] };
+
     /// <summary>Whether there are no faults and a single server responds without latency.</summary>
     internal bool IsCalm => World is { Members: 0, Latencies: <= 1 } && Faults.Count == 0;
 

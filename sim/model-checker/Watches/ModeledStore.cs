@@ -1,7 +1,7 @@
 using Vigil.Core;
 using Vigil.Model;
 using Vigil.Sim.Harness;
-using static Vigil.Sim.ModelChecker.Violations;
+using static Vigil.Sim.Harness.Violations;
 
 namespace Vigil.Sim.ModelChecker;
 

@@ -17,6 +17,7 @@ internal sealed class CoreStream(WatchableStore store, ModelStore model, bool bo
 
     private readonly WatchStream _stream = store.OpenStream();
     private readonly StreamChecker _checker = new(model);
+    private readonly Dictionary<long, Action<Model.WatchResponse>> _callbacks = [];
 
     /// <summary>The reader keeps an incomplete wait, so a lost wake-up shows as a gap.</summary>
     private Task _waiting = Task.CompletedTask;
@@ -29,6 +30,9 @@ internal sealed class CoreStream(WatchableStore store, ModelStore model, bool bo
 
     /// <summary>Writes a line of the trace; null for no trace.</summary>
     public Action<Func<string>>? Log { get; init; }
+
+    /// <summary>Receives each new watch, and returns the callback for its responses; null for none.</summary>
+    public Func<WatchRequest, Action<Model.WatchResponse>>? OnWatch { get; init; }
 
     public bool IsClosed => _stream.IsClosed;
 
@@ -43,6 +47,11 @@ internal sealed class CoreStream(WatchableStore store, ModelStore model, bool bo
         Log?.Invoke(() => $"creates watch {id}: {options}");
         var expected = _checker.Create(request);
         Require(id == expected, Law.Compatible, $"A new watch has the ID [{id}] instead of [{expected}].");
+        if (id is { } created && OnWatch is not null)
+        {
+            _callbacks[created] = OnWatch(request);
+        }
+
         return options;
     }
 
@@ -127,6 +136,7 @@ internal sealed class CoreStream(WatchableStore store, ModelStore model, bool bo
 
         var isUpToDate = _stream.HistoryTurns == _historyTurnsWhenIdle;
         _checker.Check(response.From(isUpToDate ? EventSource.Writes : EventSource.Unknown), revisionBefore);
+        _callbacks.GetValueOrDefault(response.WatchId)?.Invoke(response);
         if (response is Model.WatchResponse.Events { Items: var events } && events[0].Revision < events[^1].Revision)
         {
             Require(events.Count <= store.Options.BatchEventsMax, Law.MemoryBounded, "A batch exceeds its limit.");

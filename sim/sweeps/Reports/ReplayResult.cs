@@ -27,7 +27,7 @@ internal sealed record ReplayResult(ReplayResultKind Kind, SuiteRun Report, Sche
     public static ReplayResult Of(
         Schedule schedule, int maxExecutions = ReplayRule.MaxAttempts, Action<long>? onProgress = null)
     {
-        if (schedule is { Test.Length: > 0, Check: null })
+        if (schedule.Test.Length > 0)
         {
             throw new InvalidOperationException($"Only its test can run the check that failed: {schedule.Test}");
         }

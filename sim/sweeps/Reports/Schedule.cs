@@ -26,10 +26,9 @@ internal sealed record Schedule
     /// <inheritdoc cref="Setup.HasOptionalOperations"/>
     public bool HasOptionalOperations { get; init; }
 
-    /// <summary>The property's own check that failed. A file can't hold it, and has <see cref="Test"/>.</summary>
-    public HistoryCheck? Check { get; init; }
-
-    /// <summary>The command that runs the test whose own check failed; empty if a law of the suite failed.</summary>
+    /// <summary>
+    /// In a file of an earlier build, the command that runs the test whose own check failed. Otherwise empty.
+    /// </summary>
     public string Test { get; init; } = "";
 
     /// <summary>The choices, in order; or grouped by site, if they were read from a compact file.</summary>
@@ -74,7 +73,6 @@ internal sealed record Schedule
         Members = Members,
         Workload = Workload,
         HasOptionalOperations = HasOptionalOperations,
-        Check = Check,
         Mutant = DeliberateBugs.Activate(Mutant, Suite),
         Laws = Law is "" or AnyLaw ? [] : [Law],
     };
@@ -91,7 +89,6 @@ internal sealed record Schedule
         Members = setup.Workload is null ? setup.Members : [],
         Workload = setup.Workload,
         HasOptionalOperations = setup.HasOptionalOperations,
-        Check = setup.Check,
         Mutant = setup.Mutant.Name ?? "",
         Choices = choices,
         Hash = 0,
@@ -131,7 +128,7 @@ internal sealed record Schedule
     public SuiteRun Run(bool keepsTrace = false) => Setup.Run(new SiteChooser(Choices), new RunOptions(keepsTrace));
 
     /// <summary>Creates the schedule of another execution with the same origin.</summary>
-    public Schedule As(SuiteRun run) => Of(run, Seed, Strategy) with { Test = Test };
+    public Schedule As(SuiteRun run) => Of(run, Seed, Strategy);
 
     private static string Fingerprint()
     {

@@ -16,9 +16,6 @@ internal sealed record SuiteFailures(string Program, Func<string, string, string
     /// <summary>Runs work that a signal must not interrupt.</summary>
     public Action<Action> Shield { get; init; } = static work => work();
 
-    /// <inheritdoc cref="Schedule.Test"/>
-    public string Test { get; init; } = "";
-
     /// <summary>Saves a failure, shrinks it, and replaces its file with the smaller schedule.</summary>
     /// <param name="run">The execution.</param>
     /// <param name="seed">Its seed.</param>
@@ -26,7 +23,7 @@ internal sealed record SuiteFailures(string Program, Func<string, string, string
     /// <param name="bySeed">The command that reproduces the failure from its seed; null if there is none.</param>
     public SavedFailure Report(SuiteRun run, ulong seed, string strategy, string? bySeed)
     {
-        var unverified = Schedule.Of(run.Setup, run.ScheduleChoices, seed, strategy) with { Test = Test };
+        var unverified = Schedule.Of(run.Setup, run.ScheduleChoices, seed, strategy);
         var failure = new SavedFailure(run, unverified, Program) { StepsBefore = run.Steps, BySeed = bySeed };
         Shield(() =>
         {

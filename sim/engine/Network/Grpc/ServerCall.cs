@@ -46,7 +46,10 @@ internal sealed class ServerCall<TRequest, TResponse>
     private sealed class RequestReader(Marshaller<TRequest> marshaller, Pipe pipe)
         : MessageReader<TRequest>(marshaller, pipe)
     {
+        private const string Reset = "The client reset the request stream.";
+        private readonly bool _cancels = pipe.CancelsWhenAborted;
+
         protected override Exception ReadFailure(Status status) =>
-            new IOException("The client reset the request stream.");
+            _cancels ? new OperationCanceledException(Reset) : new IOException(Reset);
     }
 }

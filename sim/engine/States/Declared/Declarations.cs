@@ -22,6 +22,9 @@ internal sealed record Declarations<T>(Func<StateWorld, T> Create) : IConstant
     /// <summary>The situations to reach. Without a condition, the system itself reports the situation.</summary>
     public ImmutableArray<(string Name, Func<T, bool>? Holds)> Situations { get; init; } = [];
 
+    /// <summary>What the search doesn't check. It is read after the search.</summary>
+    public IEnumerable<string> LeftOut { get; init; } = [];
+
     /// <summary>Decides which states are equal.</summary>
     public HashRules Rules { get; init; } = RuntimeRules.Exact;
 

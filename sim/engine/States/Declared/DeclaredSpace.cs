@@ -20,6 +20,9 @@ internal sealed class DeclaredSpace<T>(Declarations<T> declared) : StateSpace<in
         [.. declared.Situations.Select(static situation => situation.Name).Except(_reached)];
 
     /// <inheritdoc/>
+    public override IEnumerable<string> LeftOut => declared.LeftOut;
+
+    /// <inheritdoc/>
     public override bool MustRest => declared.AtRest.Length > 0;
 
     /// <inheritdoc/>

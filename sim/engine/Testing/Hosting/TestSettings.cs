@@ -131,6 +131,10 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
     public static void PrintWarnings(string test, string warnings) =>
         Console.Write(warnings.Length > 0 ? $"{test}{warnings}\n" : "");
 
+    /// <summary>Formats what a passing test has left out, for <see cref="PrintWarnings"/>.</summary>
+    public static string ListLeftOut(IEnumerable<string> leftOut) =>
+        string.Concat(leftOut.Select(static what => $"\nleft out: {what}"));
+
     /// <summary>Saves the schedule and the HTML page of a failure, in place of its unshrunk schedule.</summary>
     /// <param name="failure">The failure.</param>
     /// <param name="bySeed">The command that reproduces the failure from its seed; null for none.</param>

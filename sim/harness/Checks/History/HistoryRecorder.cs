@@ -86,6 +86,18 @@ internal sealed class HistoryRecorder(TimeProvider time, int serverDrift = 0)
     /// <summary>Records that the server canceled a watch for another reason.</summary>
     public void Canceled(WatchRecord watch, string reason) => watch.Add(new WatchCanceled(Next(), Now, reason));
 
+    /// <summary>Records any response of a watch. A snapshot ends the record.</summary>
+    public void Add(WatchRecord watch, WatchResponse response) => watch.Add(response switch
+    {
+        WatchResponse.Created => new WatchCreated(Next(), Now, response.Revision),
+        WatchResponse.Events events => new WatchEvents(Next(), Now, response.Revision, events.Items),
+        WatchResponse.Progress => new WatchProgress(Next(), Now, response.Revision),
+        WatchResponse.Compacted => new WatchCompacted(Next(), Now, response.Revision),
+        WatchResponse.Canceled canceled => new WatchCanceled(Next(), Now, canceled.Reason),
+        WatchResponse.Rejected rejected => new WatchCanceled(Next(), Now, rejected.Reason),
+        _ => new WatchClosed(Next(), Now),
+    });
+
     /// <summary>Records that the user stopped a watch. Ignored after <see cref="End"/>.</summary>
     public void Closed(WatchRecord watch)
     {

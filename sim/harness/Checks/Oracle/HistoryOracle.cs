@@ -33,6 +33,12 @@ internal sealed class HistoryOracle(OracleOptions? options = null)
         }
 
         JudgeWatches(history, certificate, bounds, violations);
+        if (violations.Count == 0)
+        {
+            // After another violation, a guarantee would mostly describe the same fault again.
+            violations.AddRange(Guarantee.FindViolations(history, _options.SingleMember));
+        }
+
         return new Verdict(
             violations,
             certificate.IsUndecided,

@@ -5,7 +5,8 @@ namespace Vigil.Sim.Harness;
 /// </summary>
 internal sealed class Law
 {
-    private Law(string name, string guarantee)
+    /// <summary>Creates a property. Only a <see cref="Harness.Guarantee"/> or a user defines one elsewhere.</summary>
+    public Law(string name, string guarantee)
     {
         Name = name;
         Guarantee = guarantee;
@@ -238,8 +239,11 @@ internal sealed class Law
         nameof(Served),
         "A healthy client is served in time, whatever other clients do, and a rejected write has no effect.");
 
-    /// <summary>All laws.</summary>
-    public static IReadOnlyList<Law> All { get; } =
+    /// <summary>All laws, including those that a <see cref="Harness.Guarantee"/> defines.</summary>
+    public static IReadOnlyList<Law> All =>
+        field ??= [.. BuiltIn.Union(Harness.Guarantee.All.Select(static one => one.Law))];
+
+    private static IReadOnlyList<Law> BuiltIn { get; } =
     [
         LinearizableRevisions, Ordered, Unique, Reliable, Atomic, Resumable, Bookmarkable, Filtered, Faithful,
         PrevKvRight, IsCreateRight, NothingBelowStart, CompactionError, StateRebuilt, CursorKept, LeaseKept, LeaseEnds,

@@ -39,7 +39,7 @@ internal sealed class ClientFactory(
             process,
             process.Clock,
             client,
-            connections[0],
+            connections,
             history,
             leases,
             fail,

@@ -50,11 +50,11 @@ internal sealed class LibraryCalls(VigilClient client)
         RangeRequest range => ModelMapping.FromApi(await client.GetAsync(ModelMapping.ToApi(range), stop)),
         TxnRequest txn => ModelMapping.FromApi(await client.TxnAsync(ModelMapping.ToApi(txn), stop)),
         CompactRequest compact => new CompactResponse(
-            (await client.CompactAsync(ToApi(compact), stop)).Header.Revision),
+            ModelMapping.RevisionOf((await client.CompactAsync(ToApi(compact), stop)).Header)),
         LeaseGrantRequest grant => ModelMapping.FromApi(
             await client.GrantLeaseAsync(new Api.LeaseGrantRequest { ID = grant.Id, TTL = grant.Seconds }, stop)),
         LeaseRevokeRequest revoke => new LeaseRevokeResponse(
-            (await client.RevokeLeaseAsync(revoke.Id, stop)).Header.Revision),
+            ModelMapping.RevisionOf((await client.RevokeLeaseAsync(revoke.Id, stop)).Header)),
         LeaseKeepAliveRequest keep => ModelMapping.FromApi(await client.KeepLeaseAliveOnceAsync(keep.Id, stop)),
         _ => throw Invariant.Unreachable("Unknown request."),
     };

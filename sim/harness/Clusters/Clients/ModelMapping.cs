@@ -31,6 +31,11 @@ internal static class ModelMapping
 
     public static Blob FromApi(ByteString bytes) => Blob.Wrap(bytes.ToByteArray());
 
+    /// <summary>Returns the revision of a response.</summary>
+    /// <exception cref="InvalidDataException">The response has no header.</exception>
+    public static long RevisionOf(Api.ResponseHeader? header) =>
+        header?.Revision ?? throw new InvalidDataException("A response has no header. Set Header.Revision.");
+
     public static Api.PutRequest ToApi(PutRequest put) => new()
     {
         Key = ToApi(put.Key),
@@ -113,22 +118,22 @@ internal static class ModelMapping
     };
 
     public static PutResponse FromApi(Api.PutResponse response) =>
-        new(response.Header.Revision, FromApi(response.PrevKv));
+        new(RevisionOf(response.Header), FromApi(response.PrevKv));
 
     public static DeleteRangeResponse FromApi(Api.DeleteRangeResponse response) =>
-        new(response.Header.Revision, response.Deleted, FromApi(response.PrevKvs));
+        new(RevisionOf(response.Header), response.Deleted, FromApi(response.PrevKvs));
 
     public static RangeResponse FromApi(Api.RangeResponse response) =>
-        new(response.Header.Revision, FromApi(response.Kvs), response.Count, response.More);
+        new(RevisionOf(response.Header), FromApi(response.Kvs), response.Count, response.More);
 
     public static LeaseGrantResponse FromApi(Api.LeaseGrantResponse response) =>
-        new(response.Header.Revision, response.ID, response.TTL);
+        new(RevisionOf(response.Header), response.ID, response.TTL);
 
     public static LeaseKeepAliveResponse FromApi(Api.LeaseKeepAliveResponse response) =>
-        new(response.Header.Revision, response.TTL);
+        new(RevisionOf(response.Header), response.TTL);
 
     public static TxnResponse FromApi(Api.TxnResponse response) =>
-        new(response.Header.Revision, response.Succeeded, response.Responses.Select(FromApi).ToArray());
+        new(RevisionOf(response.Header), response.Succeeded, response.Responses.Select(FromApi).ToArray());
 
     public static WatchEvent FromApi(Api.Event change) => new(
         change.Type == Api.Event.Types.EventType.Put ? ChangeType.Put : ChangeType.Delete,
@@ -151,6 +156,16 @@ internal static class ModelMapping
 
         return Outcome.Unknown;
     }
+
+    /// <summary>Determines the outcome of a failed call from the message of its status.</summary>
+    public static Outcome OutcomeOf(string message) =>
+        Array.Find(Refusals, refusal => refusal.Error.Message == message) is { Error: not null } found
+            ? Outcome.Refused(found.Meaning)
+            : Outcome.Unknown;
+
+    /// <summary>Returns etcd's message for a refusal; null if etcd has none.</summary>
+    public static string? MessageOf(ModelError error) =>
+        Array.Find(Refusals, refusal => refusal.Meaning == error).Error?.Message;
 
     private static Api.Compare ToApi(Compare compare)
     {
@@ -217,12 +232,13 @@ internal static class ModelMapping
         _ => new UnknownOperation(),
     };
 
-    private static Response FromApi(Api.ResponseOp response) => response.ResponseCase switch
+    /// <remarks>A response within a transaction needs no header. It then has the revision 0.</remarks>
+    private static Response FromApi(Api.ResponseOp response) => response switch
     {
-        Api.ResponseOp.ResponseOneofCase.ResponsePut => FromApi(response.ResponsePut),
-        Api.ResponseOp.ResponseOneofCase.ResponseDeleteRange => FromApi(response.ResponseDeleteRange),
-        Api.ResponseOp.ResponseOneofCase.ResponseRange => FromApi(response.ResponseRange),
-        Api.ResponseOp.ResponseOneofCase.ResponseTxn => FromApi(response.ResponseTxn),
+        { ResponsePut: { } put } => FromApi(put.Header is null ? new(put) { Header = new() } : put),
+        { ResponseDeleteRange: { } gone } => FromApi(gone.Header is null ? new(gone) { Header = new() } : gone),
+        { ResponseRange: { } range } => FromApi(range.Header is null ? new(range) { Header = new() } : range),
+        { ResponseTxn: { } txn } => FromApi(txn.Header is null ? new(txn) { Header = new() } : txn),
         _ => throw new RpcException(new Status(StatusCode.Internal, "A response to no request.")),
     };
 

@@ -3,11 +3,15 @@ namespace Vigil.Sim.Harness;
 /// <summary>
 /// Tracks the requests of one watch stream that have no response yet, in the order in which they were sent.
 /// </summary>
-internal sealed class PendingWatchRequests(Action<Law, string> fail)
+/// <param name="isOrdered">
+/// Whether the responses must have the order of the requests. Otherwise, progress requests need no response.
+/// </param>
+/// <param name="fail">Reports a violation.</param>
+internal sealed class PendingWatchRequests(bool isOrdered, Action<Law, string> fail)
 {
     private readonly LinkedList<Owed> _owed = [];
 
-    /// <summary>The progress requests that the creation of a watch of a future revision has overtaken.</summary>
+    /// <summary>The progress requests that may get no response, for example because a creation overtook them.</summary>
     private int _optionalProgress;
 
     /// <summary>The kind of a request.</summary>
@@ -43,6 +47,9 @@ internal sealed class PendingWatchRequests(Action<Law, string> fail)
     public bool MayCreate(long id) =>
         _owed.Any(owed => owed.Kind is Kind.Create or Kind.CreateOrRefuse && owed.Id == id);
 
+    /// <summary>Whether the cancellation of a watch with this ID is pending.</summary>
+    public bool Cancels(long id) => _owed.Any(owed => owed.Kind == Kind.Cancel && owed.Id == id);
+
     /// <summary>Records that an invalid watch was requested.</summary>
     public void Refused() => _owed.AddLast(new Owed(Kind.Refuse, null, null));
 
@@ -53,7 +60,17 @@ internal sealed class PendingWatchRequests(Action<Law, string> fail)
     /// <param name="seen">
     /// The newest revision that the server had reported by then; the response must not be below it.
     /// </param>
-    public void Progress(long seen) => _owed.AddLast(new Owed(Kind.Progress, null, null) { Seen = seen });
+    public void Progress(long seen)
+    {
+        if (isOrdered)
+        {
+            _owed.AddLast(new Owed(Kind.Progress, null, null) { Seen = seen });
+        }
+        else
+        {
+            _optionalProgress++;
+        }
+    }
 
     /// <summary>Handles the creation of a watch.</summary>
     /// <returns>The watch's record; null when no such creation was pending.</returns>
@@ -151,7 +168,7 @@ internal sealed class PendingWatchRequests(Action<Law, string> fail)
     private Owed? Take(Func<Owed, bool> isIt, string what)
     {
         var next = _owed.First;
-        while (next is { Value.Kind: Kind.Progress })
+        while (next is not null && (isOrdered ? next.Value.Kind == Kind.Progress : !isIt(next.Value)))
         {
             next = next.Next;
         }

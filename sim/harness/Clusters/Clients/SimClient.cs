@@ -13,7 +13,7 @@ namespace Vigil.Sim.Harness;
 /// <param name="spawner">Starts its tasks.</param>
 /// <param name="clock">Its clock.</param>
 /// <param name="client">The library's client.</param>
-/// <param name="server">The connection of the streams that bypass the library.</param>
+/// <param name="servers">The connections of the streams that bypass the library, which are tried in turn.</param>
 /// <param name="history">Records the calls and watches.</param>
 /// <param name="leases">The leases of all clients.</param>
 /// <param name="fail">Reports a violation.</param>
@@ -26,7 +26,7 @@ internal sealed class SimClient(
     ISpawner spawner,
     TimeProvider clock,
     VigilClient client,
-    CallInvoker server,
+    IReadOnlyList<CallInvoker> servers,
     HistoryRecorder history,
     LeaseBook leases,
     Action<Law, string> fail,
@@ -48,8 +48,21 @@ internal sealed class SimClient(
     /// <summary>Whether its watches require a leader. Otherwise, they also observe members that are cut off.</summary>
     public bool RequiresLeader { get; init; }
 
-    /// <summary>The maximum size in bytes of a fragment of a watch response.</summary>
-    public int FragmentBytes { get; init; } = int.MaxValue;
+    /// <summary>The maximum size in bytes of a fragment of a watch response; null if it is unknown.</summary>
+    public int? FragmentBytes { get; init; }
+
+    /// <summary>Receives each call that the server doesn't implement; null for Vigil's own servers.</summary>
+    public Action<string>? OnUnimplemented { get; init; }
+
+    /// <inheritdoc cref="StreamConsumer.OnResponse"/>
+    public Action<WatchRecord, Api.WatchResponse>? OnWatchResponse { get; init; }
+
+    /// <inheritdoc cref="StepRequests.MinWatchStart"/>
+    public long MinWatchStart
+    {
+        get => Requests.MinWatchStart;
+        init => Requests.MinWatchStart = value;
+    }
 
     /// <summary>The simulated process that it runs in.</summary>
     public SimProcess Process => (SimProcess)spawner;
@@ -184,6 +197,12 @@ internal sealed class SimClient(
         {
             limited?.End(failure);
             operation.Failure = failure;
+            if (failure.StatusCode == StatusCode.Unimplemented && OnUnimplemented is { } leaveOut)
+            {
+                leaveOut($"{operation.Request.GetType().Name} ({failure.Status.Detail})");
+                return Outcome.Refused(ModelError.Unimplemented);
+            }
+
             var outcome = ModelMapping.OutcomeOf(failure);
             StatusCheck.Check(failure, outcome, operation.Request, fail);
             return outcome;
@@ -293,16 +312,13 @@ internal sealed class SimClient(
     private void StartStream(StreamStep step)
     {
         var stop = new CancellationTokenSource();
-        var consumer = new StreamConsumer(
-            server,
-            Number,
-            step,
-            FragmentBytes,
-            Start,
-            History,
-            () => _pauses.RestAsync(step.Watches[0]),
-            () => _pauses.IsHurried,
-            fail);
+        var consumer = new StreamConsumer(servers, Number, step, Start, History, _pauses, fail)
+        {
+            Clock = clock,
+            FragmentBytes = FragmentBytes,
+            OnUnimplemented = OnUnimplemented,
+            OnResponse = OnWatchResponse,
+        };
         _readers.Add(consumer);
         _watches.Add((stop, spawner.Spawn("stream", () => consumer.RunAsync(stop.Token))));
 

@@ -17,6 +17,9 @@ internal sealed class StepRequests(int client, LeaseBook leases)
     /// <summary>The highest revision that the client has compacted; 0 for none.</summary>
     public long Compacted { get; private set; }
 
+    /// <summary>The lowest positive revision at which a watch may start.</summary>
+    public long MinWatchStart { get; set; } = 1;
+
     /// <summary>Learns from the outcome of a request.</summary>
     public void Learn(Request request, Outcome outcome)
     {
@@ -58,9 +61,10 @@ internal sealed class StepRequests(int client, LeaseBook leases)
 
     public WatchRequest Of(WatchStep step) => new(EdgeCaseKeys.RangeOf(step.Key, step.Count))
     {
-        StartRevision = step.Exact != 0 ? step.Exact
-            : step.FromCompacted && Compacted > 0 ? Compacted
-            : step.Back == 0 ? 0 : Math.Max(1, Newest - step.Back + (step.Back > 0 ? 1 : 0)),
+        StartRevision = step.Exact < 0 ? step.Exact
+            : step.Exact > 0 ? Math.Max(MinWatchStart, step.Exact)
+            : step.FromCompacted && Compacted > 0 ? Math.Max(MinWatchStart, Compacted)
+            : step.Back == 0 ? 0 : Math.Max(MinWatchStart, Newest - step.Back + (step.Back > 0 ? 1 : 0)),
         PrevKv = step.PrevKv,
         NoPut = step.NoPut,
         NoDelete = step.NoDelete,
@@ -68,7 +72,7 @@ internal sealed class StepRequests(int client, LeaseBook leases)
 
     private PutRequest Of(PutStep put)
     {
-        var value = put.IgnoreValue ? default : NewValue(put.Padding);
+        var value = put.IgnoreValue ? default : put.Value is { } text ? Blob.Utf8(text) : NewValue(put.Padding);
         return new PutRequest(EdgeCaseKeys.KeyOf(put.Key), value)
         {
             PrevKv = put.PrevKv,

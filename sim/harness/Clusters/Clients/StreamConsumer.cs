@@ -5,101 +5,111 @@ using Vigil.Client;
 namespace Vigil.Sim.Harness;
 
 /// <summary>Opens many watches on one stream without the client library, as third-party clients do.</summary>
-/// <remarks>The stream is not reopened when it breaks; its watches then end for their user.</remarks>
+/// <remarks>When the stream breaks, its watches end for their user, unless <see cref="StreamStep.Resumes"/>.</remarks>
+/// <param name="servers">The connections, which are tried in turn.</param>
+/// <param name="client">The client's index, from 0.</param>
+/// <param name="step">The watches, and the requests beside them.</param>
+/// <param name="start">Records the start of a watch.</param>
+/// <param name="history">Records the responses.</param>
+/// <param name="pauses">Makes the reader slow.</param>
+/// <param name="fail">Reports a violation.</param>
 internal sealed class StreamConsumer(
-    CallInvoker server,
+    IReadOnlyList<CallInvoker> servers,
     int client,
     StreamStep step,
-    int fragmentBytes,
     Func<WatchStep, (WatchRecord Record, ClientWatchOptions Options)> start,
     HistoryRecorder history,
-    Func<Task> rest,
-    Func<bool> isCalm,
+    ReaderPauses pauses,
     Action<Law, string> fail) : IProgressReader
 {
-    private readonly SortedDictionary<long, WatchRecord> _live = [];
-    private readonly PendingWatchRequests _owed = new(fail);
+    /// <summary>Stands in <see cref="_unsent"/> for an invalid watch.</summary>
+    private const int Invalid = -1;
+    private const int MinPauseMs = 20;
+    private const int MaxPauseMs = 1_000;
+
+    private readonly Dictionary<WatchRecord, StreamWatch> _watches = [];
+    private readonly SortedDictionary<long, StreamWatch> _live = [];
+
+    /// <summary>The creations to send: the index of each new watch, or a watch that resumes.</summary>
+    private readonly List<(int Place, bool MayBeRefused, StreamWatch? Resumed)> _unsent = [];
 
     /// <summary>The IDs of the watches that were created and not canceled since.</summary>
     private readonly HashSet<long> _wanted = [];
-    private int _responses;
-
-    /// <summary>
-    /// The watches that requested progress notifications, and those that received anything in the quiet phase.
-    /// </summary>
-    private readonly HashSet<WatchRecord> _wantProgress = [];
-    private readonly HashSet<WatchRecord> _heard = [];
-    private bool _isOver;
 
     /// <summary>The indexes of ended watches that are to be created again.</summary>
     private readonly Queue<int> _again = [];
+    private PendingWatchRequests _owed = new(!step.Resumes, fail);
+    private int _responses;
+    private int _pauseMs = MinPauseMs;
+    private bool _hasCanceled;
 
     /// <summary>How often a watch was created with the ID of one that had ended.</summary>
     private int _recreated;
-
-    private readonly FragmentJoiner _fragments = new(step.Fragments, fragmentBytes, fail);
 
     /// <summary>The newest revision that the server has reported, and the highest requested start revision.</summary>
     private long _seen;
     private long _latestStart;
 
+    /// <summary>Measures the pauses between streams.</summary>
+    public required TimeProvider Clock { get; init; }
+
+    /// <inheritdoc cref="SimClient.FragmentBytes"/>
+    public int? FragmentBytes { get; init; }
+
+    /// <inheritdoc cref="SimClient.OnUnimplemented"/>
+    public Action<string>? OnUnimplemented { get; init; }
+
+    /// <summary>Receives each response of a watch with events or progress; null for no callback.</summary>
+    public Action<WatchRecord, WatchResponse>? OnResponse { get; init; }
+
+    /// <summary>Other servers may end a stream with any status, as long as its watches can resume.</summary>
+    private bool MayEndAnyhow => step.Resumes && OnUnimplemented is not null;
+
+    private bool Pipelines => step is { Pipelines: true, Resumes: false };
+
     public async Task RunAsync(CancellationToken stop)
     {
+        for (var place = 0; place < step.Watches.Count; place++)
+        {
+            _unsent.Add((place, step.Watches[place].Exact < 0, null));
+
+            // Refused while the first watch has the ID; the stream must stay open.
+            _unsent.AddRange(step.ChoosesIds && place == 0 ? [(place, true, null)] : []);
+            _unsent.AddRange(Pipelines && place == 0 ? [(Invalid, true, null)] : []);
+        }
+
         try
         {
-            using var call = new Api.Watch.WatchClient(server).Watch(new CallOptions(cancellationToken: stop));
-            await WhileOpenAsync(CreateAsync(call.RequestStream, stop), stop);
-            while (await call.ResponseStream.MoveNext(stop))
+            for (var stream = 0; await ReadAsync(servers[stream % servers.Count], stop) && PrepareResume(); stream++)
             {
-                if (_fragments.Join(call.ResponseStream.Current) is { } whole)
-                {
-                    Record(whole);
-                }
-
-                await WhileOpenAsync(RequestAsync(call.RequestStream, stop), stop);
-                await rest();
+                await Task.Delay(TimeSpan.FromMilliseconds(_pauseMs), Clock, stop);
+                _pauseMs = Math.Min(2 * _pauseMs, MaxPauseMs);
             }
-
-            fail(Law.InvariantHeld, $"A watch stream ended without a status, though nobody had canceled it.");
         }
-        catch (Exception e) when (e is RpcException or OperationCanceledException or InvalidOperationException
-            || BrokenConnection.Ended(e))
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            // The stream broke or was stopped: its watches end here, and no more responses are due.
-            // Learners serve no watches.
-            if (!stop.IsCancellationRequested && e is RpcException failure && !BrokenConnection.Ended(failure)
-                && !StatusCheck.IsOfLearner(failure))
-            {
-                fail(Law.InvariantHeld, $"A watch stream ended with {failure.Status}, though nobody had canceled it.");
-            }
-
-            if (stop.IsCancellationRequested && isCalm() && IsCancellation(e))
-            {
-                _owed.CheckAllAnswered();
-            }
+            // The user has stopped the watches between two streams.
         }
         finally
         {
             // Also after an unexpected response: nothing more is read, so the server owes these watches nothing.
-            _isOver = true;
-            foreach (var record in _live.Values.Concat(_owed.Records))
-            {
-                history.Closed(record);
-            }
+            _live.Clear();
+            _watches.Keys.Where(static record => record.IsLive).ToList().ForEach(history.Closed);
         }
     }
 
-    public void CalmBegins() => _heard.Clear();
+    public void CalmBegins() => _live.Values.ToList().ForEach(static watch => watch.WasHeard = false);
 
+    /// <remarks>A stream that resumes may have been open for less than an interval.</remarks>
     public void CheckNotified(long newest, bool answersRequests)
     {
-        foreach (var (id, record) in _isOver || step.Watches[0].RestMs > IProgressReader.MaxRestMs ? [] : _live)
+        foreach (var (id, watch) in step.Resumes || step.Watches[0].RestMs > IProgressReader.MaxRestMs ? [] : _live)
         {
-            if (_wantProgress.Contains(record) && !_heard.Contains(record) && record.Request.StartRevision <= newest)
+            if (watch is { WantsProgress: true, WasHeard: false } && watch.Record.Request.StartRevision <= newest)
             {
                 fail(
                     Law.ProgressNotified,
-                    $"{record}, {id} on its stream, wants progress notifications, but got none in time.");
+                    $"{watch.Record}, {id} on its stream, wants progress notifications, but got none in time.");
             }
         }
     }
@@ -119,61 +129,114 @@ internal sealed class StreamConsumer(
         }
     }
 
+    /// <summary>Reads one stream to its end, and returns whether its watches are to resume.</summary>
+    private async Task<bool> ReadAsync(CallInvoker server, CancellationToken stop)
+    {
+        var fragments = new FragmentJoiner(step.Fragments, FragmentBytes, fail);
+        var ending = "without a status";
+        try
+        {
+            using var call = new Watch.WatchClient(server).Watch(new CallOptions(cancellationToken: stop));
+            await WhileOpenAsync(CreateAsync(call.RequestStream, stop), stop);
+            while (await call.ResponseStream.MoveNext(stop))
+            {
+                if (fragments.Join(call.ResponseStream.Current) is { } whole)
+                {
+                    Record(whole);
+                }
+
+                await WhileOpenAsync(RequestAsync(call.RequestStream, stop), stop);
+                await pauses.RestAsync(step.Watches[0]);
+            }
+        }
+        catch (RpcException failure) when (failure.StatusCode == StatusCode.Unimplemented && MayEndAnyhow)
+        {
+            OnUnimplemented?.Invoke($"WatchRequest ({failure.Status.Detail})");
+            return false;
+        }
+        catch (Exception e) when (e is RpcException or OperationCanceledException or InvalidOperationException
+            || BrokenConnection.Ended(e))
+        {
+            if (stop.IsCancellationRequested && pauses.IsHurried && IsCancellation(e))
+            {
+                _owed.CheckAllAnswered();
+            }
+
+            // A stream can break or be stopped, and learners serve no watches.
+            ending = !stop.IsCancellationRequested && e is RpcException failure && !BrokenConnection.Ended(failure)
+                && !StatusCheck.IsOfLearner(failure) ? $"with {failure.Status}" : null;
+        }
+
+        if (ending is not null && !MayEndAnyhow)
+        {
+            fail(Law.InvariantHeld, $"A watch stream ended {ending}, though nobody had canceled it.");
+        }
+
+        return step.Resumes && !stop.IsCancellationRequested;
+    }
+
+    /// <summary>Moves the watches of a broken stream to <see cref="_unsent"/>; false if there are none.</summary>
+    private bool PrepareResume()
+    {
+        var pending = _owed.Records.Select(record => _watches[record]).ToLookup(static watch => watch.MayBeRefused);
+        var live = _live.ToLookup(one => _owed.Cancels(one.Key), static one => one.Value);
+        List<StreamWatch> resumed = [.. live[false], .. pending[false]];
+        live[true].Concat(pending[true]).ToList().ForEach(watch => history.Closed(watch.Record));
+        resumed.ForEach(watch => history.Reconnected(watch.Record));
+        _unsent.InsertRange(0, resumed.Select(static watch => (watch.Place, false, (StreamWatch?)watch)));
+        _live.Clear();
+        _owed = new(isOrdered: false, fail);
+        return _unsent.Count > 0;
+    }
+
     private long IdOf(int place) => step.ChoosesIds ? 7 * (place + 1) : place;
 
-    private async Task CreateAsync(IClientStreamWriter<Api.WatchRequest> requests, CancellationToken stop)
+    /// <summary>Sends the creations that don't have to wait for a response.</summary>
+    private async Task CreateAsync(IClientStreamWriter<WatchRequest> requests, CancellationToken stop)
     {
-        for (var place = 0; place < step.Watches.Count; place++)
+        while (_unsent is [var (place, mayBeRefused, resumed), ..] && !(step.Resumes && _owed.Records.Any()))
         {
-            await CreateAsync(requests, place, mayBeRefused: step.Watches[place].Exact < 0, stop);
-            if (step.ChoosesIds && place == 0)
-            {
-                // Refused while the first watch has the ID; the stream must stay open.
-                await CreateAsync(requests, place, mayBeRefused: true, stop);
-            }
-
-            if (step.Pipelines && place == 0)
-            {
-                await RefuseAsync(requests, stop);
-            }
+            _unsent.RemoveAt(0);
+            await requests.WriteAsync(place == Invalid ? Refuse() : Create(resumed ?? Start(place), mayBeRefused), stop);
         }
     }
 
-    private async Task CreateAsync(
-        IClientStreamWriter<Api.WatchRequest> requests, int place, bool mayBeRefused, CancellationToken stop)
+    private StreamWatch Start(int place)
     {
         var (record, options) = start(step.Watches[place]);
-        var request = options.ToRequest(options.StartRevision);
-        request.CreateRequest.Fragment = step.Fragments;
-        request.CreateRequest.WatchId = step.ChoosesIds ? IdOf(place) : 0;
-        _latestStart = Math.Max(_latestStart, options.StartRevision);
-        if (options.ProgressNotify)
-        {
-            _wantProgress.Add(record);
-        }
+        return _watches[record] = new StreamWatch(place, record, options);
+    }
 
-        _owed.Create(step.ChoosesIds ? IdOf(place) : null, record, mayBeRefused);
-        _wanted.Add(IdOf(place));
-        await requests.WriteAsync(request, stop);
+    private WatchRequest Create(StreamWatch watch, bool mayBeRefused)
+    {
+        var (request, id) = (watch.ToRequest(), IdOf(watch.Place));
+        request.CreateRequest.Fragment = step.Fragments;
+        request.CreateRequest.WatchId = step.ChoosesIds ? id : 0;
+        watch.MayBeRefused = mayBeRefused;
+        _latestStart = Math.Max(_latestStart, request.CreateRequest.StartRevision);
+        _owed.Create(step.ChoosesIds ? id : null, watch.Record, mayBeRefused);
+        _wanted.Add(id);
+        return request;
     }
 
     /// <summary>Requests an invalid watch: either with an empty range or with a negative start revision.</summary>
-    private async Task RefuseAsync(IClientStreamWriter<Api.WatchRequest> requests, CancellationToken stop)
+    private WatchRequest Refuse()
     {
         var key = Google.Protobuf.ByteString.CopyFromUtf8("z");
         var end = Google.Protobuf.ByteString.CopyFromUtf8("a");
         _owed.Refused();
         var create = step.Watches.Count > 2
-            ? new Api.WatchCreateRequest { Key = end, RangeEnd = key, StartRevision = -1 }
-            : new Api.WatchCreateRequest { Key = key, RangeEnd = end };
-        await requests.WriteAsync(new Api.WatchRequest { CreateRequest = create }, stop);
+            ? new WatchCreateRequest { Key = end, RangeEnd = key, StartRevision = -1 }
+            : new WatchCreateRequest { Key = key, RangeEnd = end };
+        return new WatchRequest { CreateRequest = create };
     }
 
     /// <summary>Requests progress periodically, and cancels or recreates watches.</summary>
-    private async Task RequestAsync(IClientStreamWriter<Api.WatchRequest> requests, CancellationToken stop)
+    private async Task RequestAsync(IClientStreamWriter<WatchRequest> requests, CancellationToken stop)
     {
         _responses++;
-        if (isCalm())
+        await CreateAsync(requests, stop);
+        if (pauses.IsHurried)
         {
             // A response to a request sent now could still be under way when all responses must have arrived.
             return;
@@ -181,128 +244,147 @@ internal sealed class StreamConsumer(
 
         while (_again.TryDequeue(out var place))
         {
-            if (_live.ContainsKey(IdOf(place)) || _owed.MayCreate(IdOf(place)))
+            // Another watch can have the ID by now.
+            if (!_live.ContainsKey(IdOf(place)) && !_owed.MayCreate(IdOf(place)))
             {
-                // Another watch has the ID by now.
-                continue;
+                _recreated++;
+                history.Recreated();
+                _unsent.Add((place, false, null));
+                await CreateAsync(requests, stop);
             }
-
-            _recreated++;
-            history.Recreated();
-            await CreateAsync(requests, place, mayBeRefused: false, stop);
         }
 
-        if (step.AsksEvery > 0 && _responses % step.AsksEvery == 0 && _responses < 20 * step.AsksEvery)
+        var asks = step.AsksEvery > 0 && _responses % step.AsksEvery == 0 && _responses < 20 * step.AsksEvery;
+        for (var left = !asks ? 0 : Pipelines ? 2 : 1; left > 0; left--)
         {
             await RequestProgressAsync(requests, stop);
-            if (step.Pipelines)
-            {
-                await RequestProgressAsync(requests, stop);
-            }
         }
 
-        if (_responses == step.CancelsAfter && _wanted.Remove(IdOf(0)))
+        if (step.CancelsAfter > 0 && _responses >= step.CancelsAfter && !_hasCanceled && FindFirst() is { } id)
         {
-            _owed.Cancel(IdOf(0));
-            await requests.WriteAsync(
-                new Api.WatchRequest { CancelRequest = new Api.WatchCancelRequest { WatchId = IdOf(0) } }, stop);
-            if (step.Pipelines && step.ChoosesIds)
-            {
-                // The server frees the ID as soon as it reads the cancellation, before the client gets a response.
-                await CreateAsync(requests, 0, mayBeRefused: false, stop);
-                await RefuseAsync(requests, stop);
-            }
+            _hasCanceled = true;
+            _wanted.Remove(id);
+            _owed.Cancel(id);
+            await requests.WriteAsync(new() { CancelRequest = new WatchCancelRequest { WatchId = id } }, stop);
+
+            // The server frees the ID as soon as it reads the cancellation, before the client gets a response.
+            _unsent.AddRange(Pipelines && step.ChoosesIds ? [(0, false, null), (Invalid, true, null)] : []);
+            await CreateAsync(requests, stop);
         }
     }
 
-    private async Task RequestProgressAsync(IClientStreamWriter<Api.WatchRequest> requests, CancellationToken stop)
+    /// <summary>Returns the ID of the first watch; null if it can't be canceled now.</summary>
+    private long? FindFirst() => step.Resumes
+        ? _live.Where(one => one.Value.Place == 0 && !_owed.MayCreate(one.Key)).Max(static one => (long?)one.Key)
+        : _responses == step.CancelsAfter && _wanted.Contains(IdOf(0)) ? IdOf(0) : null;
+
+    private async Task RequestProgressAsync(IClientStreamWriter<WatchRequest> requests, CancellationToken stop)
     {
+        // Otherwise a watch may be waiting for a future revision, and there would be no response.
         if (_latestStart <= _seen + 1)
         {
-            // Otherwise a watch may be waiting for a future revision, and there would be no response.
             _owed.Progress(_seen);
             history.Note($"client {client}", static () => "requests progress for its stream");
-            await requests.WriteAsync(new Api.WatchRequest { ProgressRequest = new Api.WatchProgressRequest() }, stop);
+            await requests.WriteAsync(new WatchRequest { ProgressRequest = new WatchProgressRequest() }, stop);
         }
     }
 
-    private void Record(Api.WatchResponse response)
+    private void Record(WatchResponse response)
     {
-        _seen = Math.Max(_seen, response.Header.Revision);
-        if (response is { Created: true, Canceled: true })
+        (_seen, _pauseMs) = (Math.Max(_seen, response.Header?.Revision ?? 0), MinPauseMs);
+        if (response is { Created: true, Canceled: true, CompactRevision: 0 })
         {
             if (_owed.OnRefused() is { } refused)
             {
                 history.Closed(refused);
             }
         }
-        else if (response.WatchId == -1)
-        {
-            _owed.OnProgress(response.Header.Revision);
-            foreach (var record in _live.Values)
-            {
-                history.Progress(record, response.Header.Revision, isAnswer: true);
-            }
-        }
         else if (response.Created)
         {
             OnCreated(response);
         }
-        else if (!_live.TryGetValue(response.WatchId, out var watch))
+        else if (response.WatchId == -1)
+        {
+            // Without an order of responses, progress says nothing about a watch that the server may have removed.
+            _owed.OnProgress(ModelMapping.RevisionOf(response.Header));
+            _live.Where(one => !step.Resumes || !_owed.Cancels(one.Key)).ToList()
+                .ForEach(one => Deliver(one.Value, response));
+        }
+        else if (_live.TryGetValue(response.WatchId, out var watch))
+        {
+            Deliver(watch, response);
+        }
+        else if (!step.Resumes)
         {
             throw new UnexpectedWatchException(response.WatchId);
         }
-        else if (response.Canceled)
+        else if (!response.Canceled)
         {
-            _live.Remove(response.WatchId);
-            End(watch, response);
-        }
-        else if (response.Events.Count > 0)
-        {
-            _heard.Add(watch);
-            history.Events(watch, response.Header.Revision, [.. response.Events.Select(ModelMapping.FromApi)]);
-        }
-        else
-        {
-            _heard.Add(watch);
-            history.Progress(watch, response.Header.Revision);
+            // etcd also confirms the cancellation of a watch that a compaction has ended.
+            fail(Law.AnsweredInOrder, new UnexpectedWatchException(response.WatchId).Message);
         }
     }
 
-    private void OnCreated(Api.WatchResponse response)
+    private void OnCreated(WatchResponse response)
     {
-        _owed.BeforeCreated(response.Header.Revision);
+        _owed.BeforeCreated(ModelMapping.RevisionOf(response.Header));
         if (_owed.OnCreated(response.WatchId) is not { } record)
         {
             return;
         }
 
-        history.Created(record, response.Header.Revision);
-        if (!_live.TryAdd(response.WatchId, record))
+        _watches[record].OnCreated(response, history);
+        if (!_live.TryAdd(response.WatchId, _watches[record]))
         {
-            fail(Law.AnsweredInOrder, $"Watch {response.WatchId} was created while another watch had that ID.");
+            fail(Law.AnsweredInOrder, $"The server created watch {response.WatchId} while another watch had that ID.");
+            history.Closed(record);
+        }
+        else if (response.CompactRevision > 0 || response.Events.Count > 0)
+        {
+            Deliver(_watches[record], response);
         }
     }
 
-    private void End(WatchRecord watch, Api.WatchResponse response)
+    private void Deliver(StreamWatch watch, WatchResponse response)
     {
-        if (response.CompactRevision > 0)
+        if (response.Events.Count > 0 || response is { Canceled: false, CompactRevision: 0 })
         {
-            _owed.OnCompacted(response.WatchId);
-            _wanted.Remove(response.WatchId);
+            watch.OnDelivered(response, history);
+            OnResponse?.Invoke(watch.Record, response);
+        }
+
+        if (response.Canceled || response.CompactRevision > 0)
+        {
+            End(watch.Record, response);
+        }
+    }
+
+    private void End(WatchRecord watch, WatchResponse response)
+    {
+        var (id, isCompacted) = (response.WatchId, response.CompactRevision > 0);
+        _live.Remove(id);
+        if (isCompacted)
+        {
+            _owed.OnCompacted(id);
+            _wanted.Remove(id);
             history.Compacted(watch, response.CompactRevision);
+        }
+        else if (step.Resumes && !_owed.Cancels(id))
+        {
+            history.Canceled(watch, response.CancelReason);
         }
         else
         {
-            _owed.OnCanceled(response.WatchId);
+            _owed.OnCanceled(id);
             history.Closed(watch);
         }
 
-        var place = (int)(response.WatchId / 7) - 1;
-        if (step.ChoosesIds && _recreated + _again.Count < step.Recreates && !_wanted.Contains(response.WatchId))
+        // Reuse the ID, to check that no response for the old watch reaches the new one. etcd frees an ID only when the
+        // client cancels the watch.
+        var isFree = !_wanted.Contains(id) && !(step.Resumes && isCompacted);
+        if (step.ChoosesIds && _recreated + _again.Count < step.Recreates && isFree)
         {
-            // Reuse the ID, to check that no response for the old watch reaches the new one.
-            _again.Enqueue(place);
+            _again.Enqueue((int)(id / 7) - 1);
         }
     }
 }

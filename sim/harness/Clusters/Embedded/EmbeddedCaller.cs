@@ -52,6 +52,7 @@ internal sealed class EmbeddedCaller(
         GetStep get => base.TakeAsync(get with { Serializable = false }),
         CompactStep { Exact: < 0 } => Task.CompletedTask,
         WatchStep { Exact: >= 0 } watch => WatchAsync(watch),
+        StreamStep { Resumes: true, Watches: [var only] } => TakeAsync(only),
         _ => base.TakeAsync(step),
     };
 

@@ -14,9 +14,13 @@ internal sealed class ClusterFaults(
 
     private readonly SimFaults _faults = new(network);
 
-    /// <summary>Injects a fault into the member with the given index, and completes when it has ended.</summary>
-    public Task StrikeAsync(FaultStep fault, int member, CancellationToken stop)
+    /// <summary>Returns the index of the member that has a process; -1 if there is none.</summary>
+    public int IndexOf(SimProcess member) => cluster.Members.Select(static one => one.Process).ToList().IndexOf(member);
+
+    /// <summary>Injects a fault into its member, and completes when it has ended.</summary>
+    public Task StrikeAsync(FaultStep fault, CancellationToken stop)
     {
+        var member = cluster.Resolve(fault.Member);
         var victim = cluster.Members[member];
         var name = victim.Name;
         string[] others = [.. cluster.Members.Where(other => other != victim).Select(static other => other.Name)];

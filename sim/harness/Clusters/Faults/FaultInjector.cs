@@ -6,7 +6,7 @@ namespace Vigil.Sim.Harness;
 /// <summary>Injects the workload's faults: those with a point there, and the others in order.</summary>
 internal sealed class FaultInjector(
     IReadOnlyList<FaultStep> faults,
-    SimCluster servers,
+    IServers servers,
     SimNetwork network,
     HistoryRecorder history,
     SimProcess process,
@@ -16,7 +16,10 @@ internal sealed class FaultInjector(
     private const int Flaps = 3;
 
     private readonly SimFaults _faults = new(network);
-    private readonly ClusterFaults _cluster = new(servers, network, history, process);
+
+    /// <summary>Null unless the servers are members of one of Vigil's clusters.</summary>
+    private readonly ClusterFaults? _cluster =
+        servers is SimCluster { HasMembers: true } cluster ? new(cluster, network, history, process) : null;
 
     /// <summary>The coverage points of the faults that were injected.</summary>
     public CoverageCounts Reached { get; } = new();
@@ -44,7 +47,7 @@ internal sealed class FaultInjector(
 
     /// <summary>Transfers leadership in a cluster; does nothing for a single server.</summary>
     public Task MoveLeaderAsync(int member, SimProcess caller) =>
-        servers.HasMembers ? _cluster.MoveLeaderAsync(member, caller, CancellationToken.None) : Task.CompletedTask;
+        _cluster?.MoveLeaderAsync(member, caller, CancellationToken.None) ?? Task.CompletedTask;
 
     private async Task RunAsync(CancellationToken stop)
     {
@@ -82,7 +85,7 @@ internal sealed class FaultInjector(
 
     private Task StartAt(FaultStep fault, Lane lane, CancellationToken stop)
     {
-        var member = servers.Members.Select(static one => one.Process).ToList().IndexOf(lane.Process);
+        var member = _cluster?.IndexOf(lane.Process) ?? -1;
         return fault.Kind switch
         {
             FaultKind.Stall or FaultKind.StallWoken => Stall(fault, lane),
@@ -127,20 +130,19 @@ internal sealed class FaultInjector(
 
     private Task StrikeAsync(FaultStep fault, CancellationToken stop)
     {
-        if (fault.Kind.Scope() != FaultScope.Server && !servers.HasMembers)
+        if (fault.Kind.Scope() != FaultScope.Server && _cluster is null)
         {
             return Task.CompletedTask;
         }
 
         Reached.Reach(CoveragePointOf(fault.Kind));
-        var member = servers.Resolve(fault.Member);
-        var server = servers.Servers[member].Process.Name;
+        var server = servers.TargetOf(fault).Name;
         var name = fault.Client == FaultStep.Server ? server : client(fault.Client).Name;
         return fault.Kind switch
         {
             FaultKind.Reset => Now(() => ResetConnection(name, server)),
-            FaultKind.Restart => RestartAsync(fault, member, isSilent: false, stop),
-            FaultKind.SilentRestart => RestartAsync(fault, member, isSilent: true, stop),
+            FaultKind.Restart => RestartAsync(fault, isSilent: false, stop),
+            FaultKind.SilentRestart => RestartAsync(fault, isSilent: true, stop),
             FaultKind.Partition => BlockAsync(
                 Route.Between(name, server),
                 $"the network is partitioned between {name} and {ServerNames.Called(server)}"),
@@ -152,7 +154,7 @@ internal sealed class FaultInjector(
             FaultKind.Pause => HoldAsync(Pause(Victim(fault))),
             FaultKind.SlowProcess => HoldAsync(SlowProcess(fault, Victim(fault))),
             FaultKind.ClockJump => Now(() => Jump(fault, Victim(fault))),
-            _ => _cluster.StrikeAsync(fault, member, stop),
+            _ => _cluster?.StrikeAsync(fault, stop) ?? Task.CompletedTask,
         };
 
         Task HoldAsync(TimedFault timed) => timed.RunAsync(fault.LastsMs, history, process, stop);
@@ -201,9 +203,8 @@ internal sealed class FaultInjector(
         _ => throw Invariant.Unreachable("The fault has no coverage point."),
     };
 
-    private SimProcess Victim(FaultStep fault) => fault.Client == FaultStep.Server
-        ? servers.Servers[servers.Resolve(fault.Member)].Process
-        : client(fault.Client);
+    private SimProcess Victim(FaultStep fault) =>
+        fault.Client == FaultStep.Server ? servers.TargetOf(fault) : client(fault.Client);
 
     private void ResetConnection(string name, string server)
     {
@@ -215,25 +216,25 @@ internal sealed class FaultInjector(
         _faults.Reset(new Route(name, server));
     }
 
-    private async Task RestartAsync(FaultStep fault, int member, bool isSilent, CancellationToken stop)
+    private async Task RestartAsync(FaultStep fault, bool isSilent, CancellationToken stop)
     {
-        var name = servers.Servers[member].Process.Name;
+        var name = servers.TargetOf(fault).Name;
         var called = ServerNames.Called(name);
         var what = isSilent ? $"{called} fails without closing its connections" : $"{called} is killed";
-        if (!servers.HasMembers)
+        if (servers is not SimCluster { HasMembers: true } members)
         {
             // No other server can serve in the meantime.
             history.Fault($"{what} and restarts", FaultEffect.Replaces, name);
-            servers.Kill(member, isSilent);
-            servers.Start(member);
+            servers.Restart(fault, isSilent);
             return;
         }
 
+        var member = members.Resolve(fault.Member);
         history.Fault($"{what}, to restart after {fault.LastsMs} ms", FaultEffect.Replaces, name);
-        servers.Kill(member, isSilent);
+        members.Kill(member, isSilent);
         await process.WaitForEndAsync(fault.LastsMs, stop);
         history.Fault($"{called} restarts", FaultEffect.Replaces, name);
-        servers.Start(member);
+        members.Start(member);
     }
 
     private void Jump(FaultStep fault, SimProcess victim)

@@ -7,7 +7,7 @@ using Vigil.Sim.Testing;
 namespace Vigil.Sim.Harness;
 
 /// <summary>The servers of an execution: a single in-memory server, or any number of members.</summary>
-internal sealed class SimCluster
+internal sealed class SimCluster : IServers
 {
     /// <summary>The beginning of the names of the methods that members call on each other.</summary>
     public const string PeerMethods = "/vigil.peerpb.";
@@ -157,6 +157,17 @@ internal sealed class SimCluster
         ? Math.Max(
             0, _members.FindIndex(host => host.IsRunning && host.Node is { } node && node.Status.Leader == node.Id))
         : member % _servers.Count;
+
+    /// <inheritdoc/>
+    public SimProcess TargetOf(FaultStep fault) => _servers[Resolve(fault.Member)].Process;
+
+    /// <inheritdoc/>
+    public void Restart(FaultStep fault, bool isSilent)
+    {
+        var member = Resolve(fault.Member);
+        Kill(member, isSilent);
+        Start(member);
+    }
 
     /// <summary>Returns the ID of the server at an index; an unused ID for an index past the last server.</summary>
     public ulong IdOf(int member) => member < _servers.Count ? _servers[member].Identity.MemberId : ulong.MaxValue;

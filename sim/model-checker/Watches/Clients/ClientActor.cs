@@ -4,7 +4,7 @@ using Vigil.Client;
 using Vigil.Seams;
 using Vigil.Sim.Engine;
 using Vigil.Sim.Harness;
-using static Vigil.Sim.ModelChecker.Violations;
+using static Vigil.Sim.Harness.Violations;
 
 namespace Vigil.Sim.ModelChecker;
 

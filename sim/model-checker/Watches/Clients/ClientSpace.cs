@@ -1,4 +1,5 @@
 using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using static Vigil.Sim.ModelChecker.ClientActionKind;
 using static Vigil.Sim.ModelChecker.MemberRole;
 using static Vigil.Sim.ModelChecker.MessageTable;
@@ -33,6 +34,9 @@ internal sealed class ClientSpace : ScopeSpace<ClientState, ClientAction>
 
     /// <inheritdoc/>
     public override IReadOnlyList<IComponent> Components => [_client, _member];
+
+    /// <inheritdoc/>
+    public override IEnumerable<string> LeftOut => Guarantee.LeftOutOfStateSearch;
 
     /// <inheritdoc/>
     public override IReadOnlyList<ClientState> InitialStates => [default];

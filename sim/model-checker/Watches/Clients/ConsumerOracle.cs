@@ -1,6 +1,6 @@
 using Vigil.Model;
 using Vigil.Sim.Harness;
-using static Vigil.Sim.ModelChecker.Violations;
+using static Vigil.Sim.Harness.Violations;
 
 namespace Vigil.Sim.ModelChecker;
 

@@ -1,3 +1,4 @@
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.ModelChecker;
@@ -33,6 +34,7 @@ internal sealed class StreamSearch(StreamScope scope)
             .With(static declared => declared with
             {
                 Invariants = [static system => system.CheckReadsAndClose()],
+                LeftOut = Guarantee.LeftOutOfStateSearch,
                 Rules = IgnoredFields.Rules,
                 Describe = Violations.Of,
                 NeverRests = Violations.NeverRests,

@@ -4,7 +4,7 @@ using Vigil.Sim.Engine;
 using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 using static Vigil.Model.WatchResponse;
-using static Vigil.Sim.ModelChecker.Violations;
+using static Vigil.Sim.Harness.Violations;
 
 namespace Vigil.Sim.ModelChecker;
 

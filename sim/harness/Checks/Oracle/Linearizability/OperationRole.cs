@@ -35,7 +35,7 @@ internal static class OperationRoles
         var outcome = operation.Outcome;
         if (operation.Request is LeaseGrantRequest or LeaseKeepAliveRequest
             || outcome.Error is ModelError.LeaseNotFound or ModelError.LeaseExists or ModelError.LeaseTtlTooLarge
-                or ModelError.NoSpace or ModelError.Corrupt)
+                or ModelError.NoSpace or ModelError.Corrupt or ModelError.Unimplemented)
         {
             // The order of writes does not tell when a lease or an alarm exists; separate laws check that.
             return OperationRole.Silent;

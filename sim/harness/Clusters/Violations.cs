@@ -1,8 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Vigil.Sim.Engine;
-using Vigil.Sim.Harness;
 
-namespace Vigil.Sim.ModelChecker;
+namespace Vigil.Sim.Harness;
 
 /// <summary>Reports the properties of a store as violations of a state search.</summary>
 internal static class Violations

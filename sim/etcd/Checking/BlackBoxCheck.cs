@@ -1,0 +1,145 @@
+using Grpc.Core;
+using Vigil.Client;
+using Vigil.Model;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Harness;
+
+namespace Vigil.Sim.Etcd;
+
+/// <summary>The <see cref="ConformanceCheck"/> of a user's store, which it sees only through etcd's API.</summary>
+internal sealed class BlackBoxCheck : ConformanceCheck
+{
+    /// <summary>The pauses of a client, in milliseconds, that let its script span the subject's own faults.</summary>
+    private static readonly int[] SlowThinksMs = [0, 100, 750, 2_000];
+
+    /// <summary>The scheduler steps that each step of a script may take beyond the limit of the search.</summary>
+    private const int StepsPerCall = 500;
+
+    private readonly Subject _subject;
+    private readonly IReadOnlyList<WatchProperty> _properties;
+    private readonly Dictionary<WatchRecord, List<Api.WatchResponse>> _responses = [];
+
+    private BlackBoxCheck(Subject subject, Workload workload, ConformanceOptions options, List<LogPlace> places)
+        : base(subject.World, workload, subject.World.Trace?.Messages is { } log ? _ => places.Add(log.Here()) : null)
+    {
+        (_subject, _properties) = (subject, options.Properties);
+        if (World.Trace is { Rewrite: var rewrite } trace)
+        {
+            trace.Rewrite = lines => [.. rewrite(lines).Concat(Tell(places)).OrderBy(static line => line.Place.Order)];
+        }
+    }
+
+    /// <inheritdoc/>
+    protected override IServers Servers => _subject;
+
+    /// <summary>Draws a case of one of the guarantees, and checks a subject with it.</summary>
+    public static async Task RunAsync(Subject subject, ConformanceOptions? options)
+    {
+        var (world, random) = (subject.World, new WorkloadRandom(subject.World.Scheduler.Choices));
+        options ??= new ConformanceOptions();
+        world.HasStableSites = true;
+        var guarantee = random.OneOf("guarantee", Guarantee.All);
+        var drawn = guarantee.Draw(random.Choices, subject.MaxBurst);
+        world.Scheduler.ExtraSteps += StepsPerCall * drawn.Size;
+        subject.Configure(LinkOf(drawn.World));
+
+        // The last client has no script. It makes the first and the last read.
+        var connecting = Enumerable.Range(0, drawn.Clients.Count + 1).Select(subject.ConnectAsync).ToList();
+        var connections = new List<(SimProcess Process, CallInvoker Server)>();
+        foreach (var connection in connecting)
+        {
+            connections.Add(await connection);
+        }
+
+        var support = new Support(AdapterFeatures.All)
+            .Without(subject.Impossible.Features, subject.Impossible.Reason)
+            .Without(options.Excluded | ~subject.Features, "they are excluded");
+        var (prober, server) = connections[^1];
+        await prober.Spawn("probe", async () => support = await new StoreProbe(world, prober, server).RunAsync(support));
+        support.LeftOut.ToList().ForEach(what => world.Tally.LeftOut.Add(what, 1));
+
+        var narrowing = new Narrowing(support, drawn.Clients.Any(static one => one.Steps.OfType<GrantStep>().Any()));
+        var workload = narrowing.Apply(drawn);
+        var isSlow = subject.HasOtherFaults;
+        var thinksMs = Math.Max(drawn.World.ThinksMs, isSlow ? random.OneOf("slow thinks", SlowThinksMs) : 0);
+        workload = workload with { World = drawn.World with { ThinksMs = thinksMs, RestsMs = isSlow ? 100 : 0 } };
+        var check = new BlackBoxCheck(subject, workload, options, places: []);
+        var history = await check.RunAsync(connections, support, narrowing.Used);
+
+        // The shares are stated for cases of two or three executions without other faults.
+        foreach (var share in guarantee.Shares.Where(static share => share.Percent > 0))
+        {
+            var isPossible = !isSlow && (support.HasCompaction || guarantee is not CompactionGuarantee);
+            world.Tally.Situations.Expect(share.Name, share.IsReached(history), isPossible ? share.Percent / 2 : 0);
+        }
+    }
+
+    /// <inheritdoc/>
+    protected override Task HealAsync() => _subject.SettleAsync();
+
+    /// <inheritdoc/>
+    protected override Task<SimClient> PrepareFinalReadAsync() => Task.FromResult(Clients[^1]);
+
+    /// <inheritdoc/>
+    protected override async Task<RangeResponse?> ReadAllAsync(SimClient reader)
+    {
+        // The first call can still use a connection to a process that has failed silently.
+        var read = new RangeRequest(EdgeCaseKeys.RangeOf(0, Narrowing.AllKeys));
+        return ((await reader.CallAsync(read)).Response ?? (await reader.CallAsync(read)).Response) as RangeResponse;
+    }
+
+    private async Task<ExecutionHistory> RunAsync(
+        List<(SimProcess Process, CallInvoker Server)> connections, Support support, AdapterFeatures used)
+    {
+        var leases = new LeaseBook();
+        Clients.AddRange(connections.Select((one, number) => CreateClient(number, one.Process, one.Server, leases)));
+        _subject.Begin();
+        await DriveAsync(CreateInjector(_subject.Network));
+        var (history, verdict) = Judge(hasOneMember: support.Features.HasFlag(AdapterFeatures.FreshWatches));
+        if (ViolationsOf(verdict) is [var first, ..])
+        {
+            var advice = $" If the store lacks a feature that this execution used, exclude it: {used}.";
+            World.Fail(first.Law.Name, first.Message + (used == AdapterFeatures.None ? "" : advice));
+        }
+
+        return history;
+    }
+
+    private SimClient CreateClient(int number, SimProcess process, CallInvoker server, LeaseBook leases)
+    {
+        var script = Workload.Clients.ElementAtOrDefault(number) ?? new ClientScript([]);
+        var options = ClientFactory.OptionsOf(Workload.World, number);
+        var library = new VigilClient([server], options, process.Clock, process, process, owned: []);
+        return new SimClient(
+            number, script, process, process.Clock, library, [server], History, leases, Fail,
+            Workload.World.RestsMs, Workload.World.ThinksMs, operators: null)
+        {
+            OnUnimplemented = call => World.Tally.LeftOut.Add($"{call}, because it is unimplemented", 1),
+            OnWatchResponse = _properties.Count == 0 ? null : CheckProperties,
+        };
+    }
+
+    private void CheckProperties(WatchRecord watch, Api.WatchResponse response)
+    {
+        _responses.TryAdd(watch, []);
+        _responses[watch].Add(response);
+        var request = watch.Request.ToClient().ToRequest(watch.Request.StartRevision).CreateRequest;
+        if (_properties.FirstOrDefault(one => !one.Holds(request, _responses[watch])) is { } violated)
+        {
+            World.Fail(violated.Name, $"The property doesn't hold after the last response of {watch}.");
+        }
+    }
+
+    /// <summary>Returns the history as lines of the trace.</summary>
+    /// <param name="places">The place in the trace of each record.</param>
+    private IEnumerable<TraceLine> Tell(List<LogPlace> places) =>
+        from line in HistoryTrace.Lines(History.Finish(null, converged: false), violations: [])
+        where line.Seq > 0
+        let place = places[(int)line.Seq - 1]
+        let what = line.Who == "fault" ? TraceLine.Fault + line.What : line.What
+        select new TraceLine(place.At, line.Who == "fault" ? "check" : line.Who.Replace(' ', '-'), what)
+        {
+            Place = place,
+        };
+}

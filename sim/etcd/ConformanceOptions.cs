@@ -1,0 +1,22 @@
+using Grpc.Core;
+using Vigil.Sim.Testing;
+
+namespace Vigil.Sim.Etcd;
+
+/// <summary>Represents the options of a check of <see cref="EtcdProperties"/>.</summary>
+public sealed record ConformanceOptions
+{
+    /// <summary>Gets the features that the store lacks, and that the check must not use. The default is none.</summary>
+    /// <remarks>A call that fails with the status <c>Unimplemented</c> needs no exclusion.</remarks>
+    public AdapterFeatures Excluded { get; init; }
+
+    /// <summary>Gets your own properties, which the check applies in addition to Vigil's.</summary>
+    public IReadOnlyList<WatchProperty> Properties { get; init; } = [];
+
+    /// <summary>
+    /// Gets a function that connects a client to the server of <see cref="EtcdProperties.CheckServerAsync"/>, or
+    /// <see langword="null"/> to use <see cref="MachineProcess.Connect"/>.
+    /// </summary>
+    /// <remarks>For a server that listens on a socket of a simulated machine, return the invoker of a channel.</remarks>
+    public Func<MachineProcess, CallInvoker>? Connect { get; init; }
+}
