@@ -161,9 +161,9 @@ internal sealed class StoreEngine : IAsyncDisposable
         {
             return await StoreBackup.WriteAsync(Member, _replica.LeaseClock, target, cancellationToken);
         }
-        catch (StorageException) when (IsClosed)
+        catch (StorageException failure) when (IsClosed || failure.LibraryMessage is not null)
         {
-            throw ClosedException();
+            throw IsClosed ? ClosedException() : failure.ForLibrary();
         }
     }
 

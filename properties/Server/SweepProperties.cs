@@ -13,6 +13,10 @@ public sealed class SweepProperties(ITestOutputHelper output)
     [Fact]
     public void Every_property_holds_in_a_short_search() => CheckSweep(3_000, Strategy.Random);
 
+    [Fact]
+    public void Every_property_holds_if_steps_switch_at_the_stores_lock() =>
+        LawAsserts.Check(new Setup(SuiteCatalog.Server) { Scope = "Preempted" }, executions: 500, Strategy.Random);
+
     /// <summary>The README's first command, which the gate runs, includes the first third of this sweep.</summary>
     [Fact]
     [Trait("Category", "Long")]

@@ -1,3 +1,5 @@
+using System.Reflection;
+using Vigil.Embedded;
 using Vigil.Properties.Support;
 using Vigil.Sim.Suites;
 using Xunit;
@@ -33,6 +35,20 @@ public sealed class EmbeddedProperties
     [Fact]
     public void A_program_has_the_same_results_on_a_server() => SuiteCatalog.Embedded.Check(50, "Remote");
 
+    [Fact]
+    public void Each_public_method_overlaps_writes_and_gives_up_on_a_failed_disk()
+    {
+        // Telemetry changes no data, and the test disposes of the store after its disk has failed.
+        string[] others = [nameof(VigilStore.EnableTelemetry), nameof(VigilStore.Dispose), "DisposeAsync"];
+        var methods = typeof(VigilStore)
+            .GetMethods(BindingFlags.Public | BindingFlags.Instance | BindingFlags.DeclaredOnly)
+            .Where(method => !method.IsSpecialName).Select(method => method.Name).Except(others);
+
+        var result = SuiteCatalog.Embedded.Check(200, "Overlaps");
+
+        Assert.All(methods, method => result.MustReach(method, perExecution: 0.03));
+    }
+
     [Theory]
     [Trait("Category", "Long")]
     [InlineData("Full")]
@@ -40,6 +56,7 @@ public sealed class EmbeddedProperties
     [InlineData("Retention")]
     [InlineData("Leases")]
     [InlineData("Readers")]
+    [InlineData("Overlaps")]
     [InlineData("Remote")]
     public void The_scope_passes_a_long_search(string scope) => SuiteCatalog.Embedded.Check(3_000, scope);
 }

@@ -155,6 +155,7 @@ internal static class SuiteCatalog
             ["Retention"] = static world => new RetentionTest(world).RunAsync(),
             ["Leases"] = static world => new LeaseLifeTest(world).RunAsync(),
             ["Readers"] = static world => new ReaderTest(world).RunAsync(),
+            ["Overlaps"] = static world => new OverlapTest(world).RunAsync(),
             ["Remote"] = RemoteStoreTest.RunAsync,
         },
     };

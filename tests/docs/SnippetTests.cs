@@ -14,7 +14,7 @@ public sealed class SnippetTests
     private static readonly string[] Guides =
         ["docs/guides/race-finder.md", "docs/guides/simulated-machines.md", "docs/guides/fast-mode.md"];
 
-    private static readonly string[] Compiled = ["samples/", "properties/", "scenarios/", "tests/"];
+    private static readonly string[] Compiled = ["samples/", "properties/", "scenarios/", "sim/", "tests/"];
 
     [Fact]
     public void Every_snippet_in_the_docs_is_from_a_compiled_source()

@@ -19,12 +19,83 @@ public sealed class AdapterTests
     [InlineData("future read", "LinearizableRevisions")]
     [InlineData("no catch-up", "has a gap")]
     [InlineData("early cancellation", "CompactionError")]
+    [InlineData("ignores compaction", "CompactionError")]
     public void A_bug_in_a_store_is_found(string bug, string expected)
     {
         var failure = SearchStore(bug).Failure;
         Assert.Contains(expected, failure?.Message, StringComparison.Ordinal);
-        var call = bug == "future read" ? ": list k" : ": put k";
+        var call = bug == "future read" ? ": get [k" : ": put k";
         Assert.Contains(failure!.Story, line => line.Contains(call, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Disturbances_do_not_kill_the_clients_of_the_check() => Simulation.Check(
+        world =>
+        {
+            var store = new ListStore(bug: "");
+            var faults = new DisturbanceOptions { Kinds = Disturbances.Restart | Disturbances.Pause };
+            return Task.WhenAll(EtcdProperties.CheckStoreAsync(world, _ => store), world.Disturb(faults));
+        },
+        new() { Executions = 50 });
+
+    [Fact]
+    public void A_store_that_ignores_a_feature_is_told_how_to_exclude_it()
+    {
+        var result = Simulation.Search(new() { ShrinkExecutionsMax = 0 }, world =>
+        {
+            var store = new ListStore(bug: "") { Features = AdapterFeatures.KeyRanges };
+            return EtcdProperties.CheckStoreAsync(world, _ => store);
+        });
+
+        Assert.EndsWith("exclude it: KeyRanges.", result.Failure?.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_call_that_is_unimplemented_is_left_out()
+    {
+        var result = Simulation.Search(new() { Executions = 20 }, world =>
+        {
+            var store = new ListStore(bug: "") { Features = AdapterFeatures.Transactions };
+            return EtcdProperties.CheckStoreAsync(world, _ => store);
+        });
+
+        result.ThrowIfFailed();
+        Assert.Contains("Transactions, because Txn is unimplemented", result.LeftOut);
+    }
+
+    [Fact]
+    public void Every_state_of_a_correct_store_passes() =>
+        Assert.InRange(EtcdProperties.StatesOfStore(_ => new ListStore(bug: "")).Check().States, 1_000, int.MaxValue);
+
+    [Theory]
+    [InlineData("late header", "LinearizableRevisions")]
+    [InlineData("no catch-up", "has a gap")]
+    [InlineData("early cancellation", "CompactionError")]
+    [InlineData("ignores compaction", "CompactionError")]
+    public void A_bug_has_a_path_that_replays(string bug, string expected)
+    {
+        var search = EtcdProperties.StatesOfStore(_ => new ListStore(bug));
+
+        var failure = search.Run().Failure;
+
+        Assert.Contains(expected, failure?.Message, StringComparison.Ordinal);
+        Assert.Equal(failure!.Message, search.Replay(SimulationSchedule.Read(failure.Schedule.Write())).Failure?.Message);
+    }
+
+    [Fact]
+    public void An_added_property_applies_to_executions_and_to_states()
+    {
+        var options = new ConformanceOptions { Properties = [new("OneResponse", (_, all) => all.Count < 2)] };
+
+        var ofExecutions = Simulation.Search(new() { ShrinkExecutionsMax = 0 }, world =>
+        {
+            var store = new ListStore(bug: "");
+            return EtcdProperties.CheckStoreAsync(world, _ => store, options);
+        });
+        var ofStates = EtcdProperties.StatesOfStore(_ => new ListStore(bug: ""), options: options).Run();
+
+        Assert.StartsWith("OneResponse: ", ofExecutions.Failure?.Message, StringComparison.Ordinal);
+        Assert.StartsWith("OneResponse: ", ofStates.Failure?.Message, StringComparison.Ordinal);
     }
 
     [EtcdProperty(Executions = 100)]
@@ -53,11 +124,13 @@ public sealed class AdapterTests
         return EtcdProperties.CheckStoreAsync(world, _ => store);
     });
 
-    private static SimulationResult SearchStore(string bug) => Simulation.Search(new() { Executions = 300 }, world =>
-    {
-        var store = new ListStore(bug);
-        return EtcdProperties.CheckStoreAsync(world, _ => store);
-    });
+    private static SimulationResult SearchStore(string bug) => Simulation.Search(
+        new() { Executions = 300, ShrinkExecutionsMax = 100 },
+        world =>
+        {
+            var store = new ListStore(bug);
+            return EtcdProperties.CheckStoreAsync(world, _ => store);
+        });
 
     private sealed class Retrying(VigilClient client) : VigilAdapter(client)
     {

@@ -12,7 +12,7 @@ internal sealed class ListStore(string bug) : IEtcdAdapter
     private TaskCompletionSource _changed = new();
     private long _compacted;
 
-    public AdapterFeatures Features { get; init; } = AdapterFeatures.FutureRevisions;
+    public AdapterFeatures Features { get; init; } = AdapterFeatures.FutureRevisions | AdapterFeatures.FreshWatches;
 
     private long Revision => _changes.Count + 1;
 
@@ -61,8 +61,10 @@ internal sealed class ListStore(string bug) : IEtcdAdapter
 
     public async IAsyncEnumerable<WatchResponse> WatchAsync(WatchCreateRequest request)
     {
-        for (var next = request.StartRevision; next >= _compacted + (bug == "early cancellation" ? 1 : 0); next++)
+        for (var next = request.StartRevision; !IsCompacted(next); next++)
         {
+            // Revision 1 has no change.
+            next = Math.Max(2, next);
             while (next > Revision)
             {
                 await _changed.Task;
@@ -76,6 +78,13 @@ internal sealed class ListStore(string bug) : IEtcdAdapter
 
         yield return new WatchResponse { Header = Header, CompactRevision = _compacted };
     }
+
+    private bool IsCompacted(long revision) => bug switch
+    {
+        "ignores compaction" => false,
+        "early cancellation" => revision <= _compacted,
+        _ => revision < _compacted,
+    };
 
     private void RejectIfFuture(long revision)
     {

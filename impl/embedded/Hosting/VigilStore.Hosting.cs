@@ -49,7 +49,7 @@ public sealed partial class VigilStore
     /// <param name="cancellationToken">A token that cancels the operation.</param>
     /// <returns>The revision of the copy, which includes all writes that completed before this call.</returns>
     /// <remarks>If the operation fails or is canceled, delete the directory.</remarks>
-    /// <exception cref="Storage.StorageException">The directory is not empty.</exception>
+    /// <exception cref="Storage.StorageException">The directory is not empty, or a file is unreadable.</exception>
     /// <exception cref="IOException">The directory cannot be created or written.</exception>
     /// <exception cref="NotSupportedException">The store is on a server.</exception>
     public Task<long> BackupAsync(string directory, CancellationToken cancellationToken = default)

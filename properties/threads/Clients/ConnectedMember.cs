@@ -15,7 +15,10 @@ internal sealed class ConnectedMember : IDisposable
     public ConnectedMember(bool mergesWatches = false, bool skipsBackoff = false, ServerLimits? limits = null)
     {
         var seams = new MemberSeams(
-            TimeProvider.System, new OsEntropy(), new PoolSpawner(), static (task, e) => Environment.FailFast(task, e));
+            TimeProvider.System, new OsEntropy(), new PoolSpawner(), static (task, e) => Environment.FailFast(task, e))
+        {
+            EncodesResponses = true,
+        };
         var auth = new AuthOptions { BcryptCost = 4 };
         _assembly = new MemberAssembly(
             seams, new ServerIdentity(1, 1), Store, limits ?? new(), null, null, auth, CancellationToken.None);

@@ -43,7 +43,10 @@ internal sealed class InProcessChannel : CallInvoker, IDisposable
         {
             try
             {
-                await handler(requests, responses, CreateContext(method, options, ending.Token));
+                var context = responses is MessagePipe<Api.WatchResponse> ofWatch
+                    ? new InProcessCall(method.FullName, options.Headers ?? [], ofWatch, ending)
+                    : CreateContext(method, options, ending.Token);
+                await handler(requests, responses, context);
                 await responses.CompleteAsync();
             }
             catch (Exception failure)

@@ -19,13 +19,19 @@ internal sealed class MessagePipe<T> : IClientStreamWriter<T>, IServerStreamWrit
 
     public Task WriteAsync(T message) => WriteAsync(message, CancellationToken.None);
 
+    public Task WriteAsync(T message, CancellationToken cancellationToken) => WriteAsync([message], cancellationToken);
+
     /// <summary>Takes two steps. As in gRPC, a write must not start before the previous write has ended.</summary>
-    public async Task WriteAsync(T message, CancellationToken cancellationToken)
+    public async Task WriteAsync(T[] messages, CancellationToken cancellationToken)
     {
         Assert.False(Interlocked.Exchange(ref _isWriting, true), "Two writes to a stream overlap.");
         try
         {
-            await _messages.Writer.WriteAsync(InProcessChannel.Copy(message), cancellationToken);
+            foreach (var message in messages)
+            {
+                await _messages.Writer.WriteAsync(InProcessChannel.Copy(message), cancellationToken);
+            }
+
             await Task.Yield();
         }
         finally

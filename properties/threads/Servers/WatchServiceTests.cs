@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
@@ -42,11 +41,12 @@ public sealed class WatchServiceTests
     private sealed class Session : IDisposable
     {
         private const long FirstId = 1;
+        private static readonly Model.Blob Key = Model.Blob.Utf8("a");
 
         private readonly ConnectedMember _member = new();
         private readonly AsyncDuplexStreamingCall<WatchRequest, WatchResponse> _call;
-        private readonly ConcurrentDictionary<long, long> _starts = [];
-        private readonly List<WatchResponse> _responses = [];
+        private readonly HistoryRecorder _history = new(TimeProvider.System);
+        private readonly Dictionary<long, WatchRecord> _watches = [];
         private readonly Task _reading;
         private volatile bool _isFirstCanceled;
         private volatile bool _awaitsProgress;
@@ -60,18 +60,26 @@ public sealed class WatchServiceTests
             CreateAsync(start: 2).Wait();
         }
 
-        public void Put() => _member.Store.Put(new("a", "x"));
+        public void Put()
+        {
+            var call = Record(() => _history.Invoke(client: 0, new Model.PutRequest(Key, Model.Blob.Utf8("x"))));
+            var revision = _member.Store.Put(new("a", "x")).Value.Revision;
+            lock (_history)
+            {
+                _history.Return(call, Sim.Harness.Outcome.Ok(new Model.PutResponse(revision, PrevKv: null)));
+            }
+        }
 
         public Task CreateAsync(long start)
         {
             var request = new WatchCreateRequest
             {
                 Key = ByteString.CopyFromUtf8("a"),
-                WatchId = FirstId + _starts.Count,
+                WatchId = Record(() => FirstId + _watches.Count),
                 StartRevision = start,
                 ProgressNotify = true,
             };
-            _starts[request.WatchId] = start;
+            Record(() => _watches[request.WatchId] = _history.StartWatch(client: 1, request.ToModel()));
             return _call.RequestStream.WriteAsync(new WatchRequest { CreateRequest = request });
         }
 
@@ -91,31 +99,45 @@ public sealed class WatchServiceTests
         {
             Assert.False(_reading.IsCompleted, $"The stream has ended. {_reading.Exception?.InnerException}");
             Assert.False(_awaitsProgress, "A progress request was lost.");
-            var store = PutHistory.Of(_member.Store.CurrentRevision);
-            foreach (var (id, start) in _starts)
-            {
-                // The progress of the stream belongs to each watch that exists at that time.
-                var own = _responses.Where(one => one.WatchId == id).ToList();
-                var isCanceled = id == FirstId && _isFirstCanceled;
-                Assert.True(own is [{ Created: true }, ..] && own[^1].Canceled == isCanceled, $"Watch {id} is wrong.");
-                var responses = _responses
-                    .Where(one => one.WatchId == id || one.WatchId == Model.WatchResponse.NoWatchId)
-                    .SkipWhile(one => !ReferenceEquals(one, own[0]))
-                    .TakeWhile(one => !(isCanceled && ReferenceEquals(one, own[^1])));
-                var watch = store.Check(start, responses.Select(WatchMapping.ToModel));
-                _ = isCanceled ? watch : watch.Idle(store);
-            }
-
-            Assert.All(_responses, one => Assert.InRange(one.WatchId, Model.WatchResponse.NoWatchId, _starts.Count));
+            Assert.Equal(_isFirstCanceled, !_watches[FirstId].IsLive);
+            Assert.All(_watches.Values, watch => Assert.IsType<WatchCreated>(watch.Items.ElementAtOrDefault(0)));
+            var history = _history.Finish(_member.Store.CurrentRevision, converged: true);
+            Assert.Empty(new HistoryOracle().Judge(history).Violations);
         }
 
         public void Dispose() => _member.Dispose();
+
+        private T Record<T>(Func<T> record)
+        {
+            lock (_history)
+            {
+                return record();
+            }
+        }
+
+        /// <summary>The progress of the stream belongs to each watch that exists at that time.</summary>
+        private void Record(WatchResponse response)
+        {
+            lock (_history)
+            {
+                if (response is { Canceled: true, WatchId: FirstId } && _isFirstCanceled)
+                {
+                    _history.Closed(_watches[FirstId]);
+                    return;
+                }
+
+                var receivers = response.WatchId == Model.WatchResponse.NoWatchId
+                    ? _watches.Values.Where(watch => watch is { IsLive: true, Items.Count: > 0 })
+                    : [_watches[response.WatchId]];
+                receivers.ToList().ForEach(watch => _history.Add(watch, response.ToModel()));
+            }
+        }
 
         private async Task ReadAsync()
         {
             await foreach (var response in _call.ResponseStream.ReadAllAsync())
             {
-                _responses.Add(response);
+                Record(response);
                 if (response.IsProgressNotify)
                 {
                     _awaitsProgress = false;

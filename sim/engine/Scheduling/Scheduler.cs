@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.ExceptionServices;
 using System.Runtime.InteropServices;
 using Vigil.Seams;
 
@@ -120,9 +121,7 @@ internal sealed class Scheduler(ChoiceStream choices)
             while (!_isAbandoned && CanStep(end, maxSteps))
             {
                 Begin();
-                SynchronizationContext.SetSynchronizationContext(_step.Lane);
-                _step.Run();
-                End();
+                RunChosen();
                 CheckThread();
                 AllocatedBytes = GC.GetAllocatedBytesForCurrentThread() - allocatedBefore;
             }
@@ -173,9 +172,30 @@ internal sealed class Scheduler(ChoiceStream choices)
         OnBegin?.Invoke(step.Lane);
     }
 
+    /// <summary>Whether the code of a step is running, as opposed to a callback before or after it.</summary>
+    internal bool IsRunningStep { get; set; }
+
+    /// <summary>The exception of a step that ran within the current step; null if there is none.</summary>
+    internal ExceptionDispatchInfo? Thrown { get; set; }
+
+    /// <summary>The step that was enabled last.</summary>
+    internal Step LastEnabled => _enabled[^1];
+
+    /// <summary>Runs the step that was begun, and ends it.</summary>
+    internal void RunChosen()
+    {
+        SynchronizationContext.SetSynchronizationContext(_step.Lane);
+        IsRunningStep = true;
+        var step = _step;
+        step.Run();
+        Thrown?.Throw();
+        End();
+    }
+
     /// <summary>Ends the current step.</summary>
     internal void End()
     {
+        IsRunningStep = false;
         Causality.End();
         Choices.Taken(_step, Causality.Touched);
         OnStep?.Invoke(_step.Lane);
@@ -306,10 +326,13 @@ internal sealed class Scheduler(ChoiceStream choices)
     internal void Enable(Step step) => _enabled.Add(step.Later(_sequence++, _epoch));
 
     /// <summary>Removes the enabled steps of a process, and returns them in order.</summary>
-    internal List<Step> TakeOut(SimProcess process)
+    internal List<Step> TakeOut(SimProcess process) => TakeOut(step => step.Lane.Process == process);
+
+    /// <summary>Removes the enabled steps that match, and returns them in order.</summary>
+    internal List<Step> TakeOut(Predicate<Step> match)
     {
-        var steps = _enabled.FindAll(step => step.Lane.Process == process);
-        Drop(process);
+        var steps = _enabled.FindAll(match);
+        _enabled.RemoveAll(match);
         return steps;
     }
 

@@ -107,8 +107,9 @@ internal sealed class Narrowing(Support support, bool hasGrants)
 
         // With a target but no order, etcd applies the limit before it sorts.
         var (order, target) = get.Order == 0 ? default : ReadOrders.All[get.Order - 1];
-        order = order == SortOrder.None && target != SortTarget.Key ? SortOrder.Ascend : order;
-        var isSorted = Keeps(Sorting, when: order != SortOrder.None);
+        var hasLimit = get.Limit > 0 || get.Number == ReadNumber.Limit;
+        order = order == SortOrder.None && target != SortTarget.Key && hasLimit ? SortOrder.Ascend : order;
+        var isSorted = Keeps(Sorting, when: (order, target) != (SortOrder.None, SortTarget.Key));
         return new GetStep(key, count, get.Back < 0 && !Keeps(FutureRevisions) ? 0 : get.Back, Limit: 0)
         {
             Limit = Keeps(Limits, when: get.Limit > 0) ? get.Limit : 0,

@@ -40,6 +40,7 @@ internal sealed class Execution : ConformanceCheck
         {
             MayLackMemory = workload.Faults.Any(static fault => fault.Kind == FaultKind.LowMemory),
             OnNote = History.Note,
+            Interruptions = workload.World.Preempts ? new Interruptions(_scheduler, _driver) : null,
             NewCompaction = RecordedCompactionPolicy.FactoryFor(workload.World, History, Fail),
         });
         for (var i = 0; i < workload.Clients.Count; i++)

@@ -38,7 +38,7 @@ internal static class WorkloadGenerator
         };
         if (profile.Members is [])
         {
-            return world;
+            return world with { Preempts = profile.Preempts };
         }
 
         var members = random.OneOf("members", profile.Members);

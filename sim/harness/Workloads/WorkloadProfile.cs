@@ -49,6 +49,9 @@ internal sealed record WorkloadProfile
     /// </summary>
     public bool HasSmallSnapshots { get; init; }
 
+    /// <summary>See <see cref="WorldOptions.Preempts"/>.</summary>
+    public bool Preempts { get; init; }
+
     /// <summary>Whether <see cref="WorkloadGenerator.WithAllOptions"/> widens each workload.</summary>
     public bool HasAllOptions { get; init; }
 

@@ -154,6 +154,7 @@ internal static class WorkloadProfiles
         [nameof(LongScripts)] = LongScripts,
         ["ManyLeases"] = Server.With(Feature.LeaseLives, 60),
         [nameof(NoFaults)] = NoFaults,
+        ["Preempted"] = Server with { Preempts = true },
         ["Probes"] = Server.With(Feature.Probes, 100),
         ["Quotas"] = LongScripts.With(Feature.Quota, 100),
         ["RawStreams"] = Server.With(Feature.ReusedWatches, 100),

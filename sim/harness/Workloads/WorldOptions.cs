@@ -166,6 +166,10 @@ internal sealed record WorldOptions
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public Embedding Embedding { get; init; }
 
+    /// <summary>Whether other steps can run at each release of the store's lock. Clusters ignore it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Preempts { get; init; }
+
     /// <summary>The options that differ from their defaults.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public Tuning Tuning { get; init; }

@@ -8,8 +8,6 @@ namespace Vigil.Tests.Etcd.Consumers;
 /// <summary>Calls etcd through Vigil.Client.</summary>
 internal class VigilAdapter(VigilClient client, bool requiresLeader = true) : IClient
 {
-    public AdapterFeatures Features => AdapterFeatures.All;
-
     public virtual Task<PutResponse> PutAsync(PutRequest request) => client.PutAsync(request, default);
 
     public Task<DeleteRangeResponse> DeleteAsync(DeleteRangeRequest request) => client.DeleteAsync(request, default);
@@ -42,6 +40,9 @@ internal class VigilAdapter(VigilClient client, bool requiresLeader = true) : IC
             RangeEnd = request.RangeEnd,
             StartRevision = request.StartRevision,
             PrevKv = request.PrevKv,
+            NoPut = request.Filters.Contains(WatchCreateRequest.Types.FilterType.Noput),
+            NoDelete = request.Filters.Contains(WatchCreateRequest.Types.FilterType.Nodelete),
+            ProgressNotify = request.ProgressNotify,
             CreatedNotify = request.StartRevision == 0,
             RequireLeader = requiresLeader,
         };

@@ -1,5 +1,7 @@
+using Vigil.Sim.Engine;
 using Vigil.Sim.ModelChecker;
 using Vigil.Sim.Suites;
+using Vigil.Sim.Testing;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Exhaust;

@@ -55,6 +55,7 @@ internal abstract class Guarantee
         var workload = Generate(choices);
         workload = random.Chance("all options", 40) ? WorkloadGenerator.WithAllOptions(choices, workload) : workload;
         workload = random.Chance("burst", 6) ? Bursts.AddTo(workload, random, maxBurst) : workload;
+        workload = workload with { World = workload.World with { Preempts = random.Chance("preempts", 40) } };
         return random.Chance("raw watches", 33) ? workload.Select(StreamStep.WithoutLibrary) : workload;
     }
 

@@ -280,8 +280,8 @@ internal sealed class StreamConsumer(
 
     private async Task RequestProgressAsync(IClientStreamWriter<WatchRequest> requests, CancellationToken stop)
     {
-        // Otherwise a watch may be waiting for a future revision, and there would be no response.
-        if (_latestStart <= _seen + 1)
+        // While a watch waits for a future revision, there is no response. Only a stream that resumes needs none.
+        if (step.Resumes || _latestStart <= _seen + 1)
         {
             _owed.Progress(_seen);
             history.Note($"client {client}", static () => "requests progress for its stream");

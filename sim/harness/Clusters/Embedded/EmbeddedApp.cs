@@ -37,6 +37,9 @@ internal sealed class EmbeddedApp(Scheduler scheduler, WorldOptions world, Actio
     /// <summary>The sizes of the WAL's files; null for the sizes of the world.</summary>
     public StorageOptions? Storage { get; init; }
 
+    /// <summary>Runs other steps at each release of the store's lock; null for no such steps.</summary>
+    public Interruptions? Interruptions { get; init; }
+
     public bool IsDurable => world.Embedding == Embedding.Durable;
 
     public SimProcess Process => _process ?? throw new InvalidOperationException("The application has not started.");
@@ -68,6 +71,11 @@ internal sealed class EmbeddedApp(Scheduler scheduler, WorldOptions world, Actio
             try
             {
                 _engine = await OpenAsync(_process);
+                if (Interruptions is not null)
+                {
+                    LockSwitch.Attach(_engine.Store, _engine, _process, Interruptions);
+                }
+
                 onOpened(Store = new VigilStore(_engine));
             }
             catch (Exception e) when (e is IOException or StorageException && HasDiskFailed)

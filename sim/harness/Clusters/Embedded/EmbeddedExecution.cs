@@ -39,7 +39,10 @@ internal sealed class EmbeddedExecution
         (_world, _workload) = (world, workload);
         _history = new HistoryRecorder(world.Clock) { OnRecorded = log is null ? null : log.Recorded };
         _watchers = log is null ? null : WatcherTrace.Of(log);
-        _app = new EmbeddedApp(world.Scheduler, workload.World, Fail);
+        _app = new EmbeddedApp(world.Scheduler, workload.World, Fail)
+        {
+            Interruptions = workload.World.Preempts ? new Interruptions(world.Scheduler, world.Test) : null,
+        };
 
         // The last caller has no script. It makes the final read.
         _callers =

@@ -71,6 +71,9 @@ internal sealed record ClusterPlan(
     /// <summary>Called with the store of each new process, before it applies entries; null for no callback.</summary>
     public Action<WatchableStore>? OnStore { get; init; }
 
+    /// <summary>Runs other steps at each release of the lock of a store in memory; null for no such steps.</summary>
+    public Interruptions? Interruptions { get; init; }
+
     /// <summary>Called with the violated law and a description.</summary>
     public required Action<Law, string> OnBroken { get; init; }
 

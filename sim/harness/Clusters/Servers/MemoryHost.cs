@@ -95,7 +95,26 @@ internal sealed class MemoryHost : ServerHost
             _plan.OnBroken);
         member.Space.OnRoom = quota.OnRoom;
         var answers = new AnswerCheck(Name, member, written: new(), addedAfter: [], _plan.OnBroken);
-        server.OnCalled = (method, request) => quota.OnCalled(method, request) + answers.OnCalled(method, request);
+        var assembly = Assembly;
+        server.OnCalled = (method, request) =>
+        {
+            // A check reads the store in several calls. Under this monitor, no other step runs between them.
+            lock (assembly)
+            {
+                var check = quota.OnCalled(method, request) + answers.OnCalled(method, request);
+                return answer =>
+                {
+                    lock (assembly)
+                    {
+                        check?.Invoke(answer);
+                    }
+                };
+            }
+        };
         _network.Listen(server);
+        if (_plan.Interruptions is { } interruptions)
+        {
+            LockSwitch.Attach(Store, Assembly, Process, interruptions);
+        }
     }
 }

@@ -1,0 +1,56 @@
+using Vigil.Core;
+using Vigil.Replica;
+using Vigil.Server;
+using Vigil.Sim.Etcd;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Testing;
+using Xunit;
+
+namespace Vigil.Tests.Etcd;
+
+/// <summary>The conformance check of a server, with Vigil's own services in the place of a user's.</summary>
+public sealed class ServerCheckTests
+{
+    [Fact]
+    public void A_complete_server_passes_with_nothing_left_out()
+    {
+        var result = Search(keepsData: true, new ConformanceOptions());
+
+        result.ThrowIfFailed();
+        Assert.Null(result.Incomplete);
+        Assert.Empty(result.LeftOut);
+    }
+
+    [Fact]
+    public void A_server_that_loses_its_data_fails_unless_restarts_are_excluded()
+    {
+        var result = Search(keepsData: false, new ConformanceOptions { Excluded = AdapterFeatures.Restarts });
+
+        result.ThrowIfFailed();
+        Assert.Equal(["Restarts, because they are excluded"], result.LeftOut);
+        Assert.Contains("Restarts", Search(keepsData: false, new()).Failure?.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_server_without_the_service_for_keys_is_named() => Assert.Contains(
+        "KV/Range is unimplemented",
+        Simulation.Search(new(), world => EtcdProperties.CheckServicesAsync(world, static _ => { })).Failure?.Message,
+        StringComparison.Ordinal);
+
+    private static SimulationResult Search(bool keepsData, ConformanceOptions options) =>
+        Simulation.Search(new() { Executions = 200, ShrinkExecutionsMax = 0 }, world =>
+        {
+            WatchableStore? store = null;
+            var server = world.Start("server", process =>
+            {
+                store = keepsData && store is not null ? store.Restarted() : new WatchableStore();
+                var seams = new MemberSeams(
+                    process.Clock, process, process, (task, failure) => world.Fail(task, $"{failure}"));
+                var member = new MemberAssembly(
+                    seams, new ServerIdentity(1, 1), store, new(), null, null, new(), CancellationToken.None);
+                process.Serve(member.Bind);
+                member.Begin();
+            });
+            return EtcdProperties.CheckServerAsync(world, server, options);
+        });
+}

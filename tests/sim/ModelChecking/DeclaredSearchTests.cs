@@ -1,0 +1,156 @@
+using System.Threading.Channels;
+using Vigil.Sim.Testing;
+using Xunit;
+
+namespace Vigil.Tests.Sim.ModelChecking;
+
+/// <summary>The public state search, on small async classes.</summary>
+public sealed class DeclaredSearchTests
+{
+    [Fact]
+    public void No_sale_is_lost_or_made_twice() => StateSearch.Of(() => new Shop(stock: 2))
+        .Action("restock", shop => shop.Restock()).AtMost(1)
+        .Action("buy", shop => shop.BuyAsync()).AtMost(3)
+        .Always("the stock is not negative", shop => shop.Stock >= 0)
+        .Sometimes("sold out", shop => shop.Stock == 0)
+        .AtRest("no buyer waits", shop => shop.Buyers == 0)
+        .Check();
+
+    [Fact]
+    public void A_race_between_awaits_has_a_shortest_path_that_replays()
+    {
+        var search = StateSearch.Of(() => new Shop(stock: 1, checksEarly: true))
+            .Action("buy", shop => shop.BuyAsync()).AtMost(3)
+            .Always("stock", shop => shop.Stock >= 0);
+
+        var failure = search.Run().Failure!;
+        var replay = search.Replay(SimulationSchedule.Read(failure.Schedule.Write()));
+
+        Assert.StartsWith("stock: ", failure.Message, StringComparison.Ordinal);
+        Assert.Equal(4, failure.Story.Count(line => line.Contains("search: ", StringComparison.Ordinal)));
+        Assert.Equal((true, failure.Message), (replay.IsExact, replay.Failure?.Message));
+    }
+
+    [Fact]
+    public void A_situation_that_never_occurs_makes_the_search_incomplete()
+    {
+        var search = StateSearch.Of(() => new Shop(stock: 2))
+            .Action("buy", shop => shop.BuyAsync()).AtMost(1)
+            .Sometimes("sold out", shop => shop.Stock == 0);
+
+        var incomplete = Assert.Throws<InvalidOperationException>(() => search.Check());
+
+        Assert.Contains("sold out", incomplete.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(0, false)]
+    public void A_loop_with_a_timer_must_be_able_to_reach_its_goal(int step, bool holds)
+    {
+        var search = StateSearch.Of(world => new Poller(world, step))
+            .Action("add", poller => poller.Add()).AtMost(2)
+            .Eventually("drained", poller => poller.Pending == 0);
+
+        Assert.Equal(holds, search.Run().IsComplete);
+    }
+
+    [Fact]
+    public void A_canceled_wait_for_a_channel_stays_in_the_search() => StateSearch.Of(world => new Reader(world))
+        .Action("write", reader => reader.Write()).AtMost(2)
+        .Action("cancel", reader => reader.Cancel()).AtMost(1)
+        .Sometimes("canceled", reader => reader.WasCanceled)
+        .Check();
+
+    [Fact]
+    public void Each_limit_gives_a_partial_result_with_its_depth()
+    {
+        var endless = StateSearch.Of(() => new Shop(stock: 0)).Action("restock", shop => shop.Restock());
+        StateSearchOptions[] limits =
+        [
+            new() { MaxStates = 10 }, new() { Time = TimeSpan.Zero }, new() { MaxHeapBytes = 1 },
+            new() { Stop = new CancellationToken(canceled: true) },
+        ];
+
+        var results = Array.ConvertAll(limits, endless.Run);
+
+        Assert.Equal(Enum.GetValues<StateSearchLimit>()[1..], results.Select(result => result.Limit));
+        Assert.Contains("All paths of up to 10 actions passed", results[0].Incomplete, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_ignored_counter_does_not_make_new_states()
+    {
+        var search = StateSearch.Of(() => new Shop(stock: 0)).Action("restock", shop => shop.Restock());
+
+        Assert.Equal(1, search.Ignore<Shop>(nameof(Shop.Stock)).Run().States);
+        Assert.Throws<ArgumentException>(() => search.Ignore<Shop>("Typo"));
+    }
+
+    [Fact]
+    public void Work_on_the_thread_pool_is_reported() => Assert.StartsWith(
+        "Escape: ",
+        StateSearch.Of(() => new object()).Action("run", _ => Task.Run(() => { })).Run().Failure?.Message,
+        StringComparison.Ordinal);
+
+    private sealed class Shop(int stock, bool checksEarly = false)
+    {
+        public int Stock { get; private set; } = stock;
+
+        public int Buyers { get; private set; }
+
+        public void Restock() => Stock++;
+
+        public async Task BuyAsync()
+        {
+            Buyers++;
+            var wasInStock = Stock > 0;
+            await Task.Yield();
+            Stock -= (checksEarly ? wasInStock : Stock > 0) ? 1 : 0;
+            Buyers--;
+        }
+    }
+
+    private sealed class Poller
+    {
+        public Poller(StateWorld world, int step) => world.Spawn("poll", async () =>
+        {
+            while (true)
+            {
+                await Task.Delay(TimeSpan.FromSeconds(1), world.Clock);
+                Pending = Math.Max(0, Pending - step);
+            }
+        });
+
+        public int Pending { get; private set; }
+
+        public void Add() => Pending++;
+    }
+
+    private sealed class Reader
+    {
+        private readonly Channel<int> _items = Channel.CreateUnbounded<int>();
+        private readonly CancellationTokenSource _stop = new();
+
+        public Reader(StateWorld world) => world.Spawn("read", async () =>
+        {
+            try
+            {
+                while (await _items.Reader.WaitToReadAsync(_stop.Token))
+                {
+                    _items.Reader.TryRead(out _);
+                }
+            }
+            catch (OperationCanceledException)
+            {
+                WasCanceled = true;
+            }
+        });
+
+        public bool WasCanceled { get; private set; }
+
+        public void Write() => _items.Writer.TryWrite(1);
+
+        public void Cancel() => _stop.Cancel();
+    }
+}
