@@ -163,7 +163,7 @@ internal sealed class StoreWatch : IStoreWatch
         catch (StorageException e)
         {
             // A value file is damaged, or the node has closed it.
-            throw _engine.IsClosed ? _engine.ClosedException() : new IOException(e.Message, e);
+            throw _engine.IsClosed ? _engine.ClosedException() : new IOException(e.ForLibrary().Message, e);
         }
     }
 }

@@ -7,7 +7,7 @@ namespace Vigil.Properties.Support;
 /// <summary>Runs the cases of a property on a cluster of three durable members whose leader changes.</summary>
 internal static class ThreeMembers
 {
-    /// <summary>The most writes in a burst. Clients pause after each write, while the members send heartbeats.</summary>
+    /// <summary>The most writes in a burst. The members send heartbeats while clients pause.</summary>
     public const int MaxBurst = 20;
 
     private const int Members = 3;

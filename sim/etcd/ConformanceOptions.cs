@@ -17,6 +17,6 @@ public sealed record ConformanceOptions
     /// Gets a function that connects a client to the server of <see cref="EtcdProperties.CheckServerAsync"/>, or
     /// <see langword="null"/> to use <see cref="MachineProcess.Connect"/>.
     /// </summary>
-    /// <remarks>For a server that listens on a socket of a simulated machine, return the invoker of a channel.</remarks>
+    /// <remarks>For a server that listens on a simulated socket, return the invoker of a channel.</remarks>
     public Func<MachineProcess, CallInvoker>? Connect { get; init; }
 }

@@ -79,7 +79,8 @@ public sealed class AdapterTests
         var failure = search.Run().Failure;
 
         Assert.Contains(expected, failure?.Message, StringComparison.Ordinal);
-        Assert.Equal(failure!.Message, search.Replay(SimulationSchedule.Read(failure.Schedule.Write())).Failure?.Message);
+        var saved = SimulationSchedule.Read(failure!.Schedule.Write());
+        Assert.Equal(failure.Message, search.Replay(saved).Failure?.Message);
     }
 
     [Fact]

@@ -42,7 +42,11 @@ public sealed class StoredScheduleTests
     [Fact]
     public void A_schedule_that_also_fails_with_the_bug_off_is_a_problem() => Assert.StartsWith(
         "The schedule also fails with the bug disabled",
-        StoredSchedule.FindProblem(Duplicate with { Check = new("Never", _ => ["It always fails."]) }),
+        StoredSchedule.FindProblem(Duplicate with
+        {
+            Law = Schedule.AnyLaw,
+            Workload = new(new(), [new([new PauseStep(int.MaxValue)])], []),
+        }),
         StringComparison.Ordinal);
 
     [Fact]

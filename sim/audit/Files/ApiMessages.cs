@@ -36,7 +36,8 @@ internal static class ApiMessages
                 new Api.RangeResponse { Header = header, Kvs = { pairs.Select(Of) }, Count = count, More = more },
             TxnResponse(_, var succeeded, var inner) =>
                 new Api.TxnResponse { Header = header, Succeeded = succeeded, Responses = { inner.Select(ToOp) } },
-            LeaseGrantResponse(_, var id, var ttl) => new Api.LeaseGrantResponse { Header = header, ID = id, TTL = ttl },
+            LeaseGrantResponse(_, var id, var ttl) =>
+                new Api.LeaseGrantResponse { Header = header, ID = id, TTL = ttl },
             LeaseKeepAliveResponse(_, var ttl) => new Api.LeaseKeepAliveResponse { Header = header, TTL = ttl },
             LeaseRevokeResponse => new Api.LeaseRevokeResponse { Header = header },
             _ => new Api.CompactionResponse { Header = header },

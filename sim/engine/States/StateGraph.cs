@@ -95,7 +95,7 @@ internal sealed class StateGraph
     }
 
     /// <summary>Finds a state from which no fair transitions lead to some goal. Call this method once.</summary>
-    /// <returns>A shortest path to the state, continued until a state repeats; null if there is no such state.</returns>
+    /// <returns>A shortest path to the state, continued until a state repeats; null if there is none.</returns>
     public List<int>? FindPathAwayFromGoal()
     {
         // Most transitions lead to later states, so few passes from the end are needed.

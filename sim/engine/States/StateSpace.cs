@@ -76,7 +76,7 @@ internal abstract class StateSpace<TState, TAction> : StateSpace
     /// <summary>Checks that nothing is owed in a state at rest.</summary>
     public abstract void CheckAtRest(in TState state);
 
-    /// <summary>Returns a bit for each goal that a state doesn't meet. Fair actions must be able to meet each.</summary>
+    /// <summary>Returns a bit for each goal that a state doesn't meet. Fair actions must lead to each.</summary>
     public virtual uint UnmetGoals(in TState state) => 0;
 
     /// <summary>Returns the violation of a state on a cycle of fair actions; null if the cycle is harmless.</summary>

@@ -23,14 +23,15 @@ internal sealed class AdapterServices(IEtcdAdapter adapter)
         where T : class, IMessage =>
         response?.Descriptor.FindFieldByName("header").Accessor.GetValue(response) is not null
             ? response
-            : throw new InvalidOperationException($"The adapter's {typeof(T).Name} has no header. Set Header.Revision.");
+            : throw new InvalidOperationException(
+                $"The adapter's {typeof(T).Name} has no header. Set Header.Revision.");
 
     /// <summary>Whether a failure says nothing about the outcome of its request.</summary>
     private static bool IsUnknown(RpcException failure) =>
         failure.StatusCode != StatusCode.Unimplemented && ModelMapping.OutcomeOf(failure).IsUnknown;
 
     private static RpcException AsUnavailable(RpcException failure) =>
-        new(new Status(StatusCode.Unavailable, $"The adapter failed with {failure.StatusCode}: {failure.Status.Detail}"));
+        new(new Status(StatusCode.Unavailable, $"The adapter got {failure.StatusCode}: {failure.Status.Detail}"));
 
     private sealed class Keys(IEtcdAdapter adapter) : KV.KVBase
     {

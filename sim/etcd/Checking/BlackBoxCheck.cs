@@ -56,7 +56,8 @@ internal sealed class BlackBoxCheck : ConformanceCheck
             .Without(subject.Impossible.Features, subject.Impossible.Reason)
             .Without(options.Excluded | ~subject.Features, "they are excluded");
         var (prober, server) = connections[^1];
-        await prober.Spawn("probe", async () => support = await new StoreProbe(world, prober, server).RunAsync(support));
+        var probe = new StoreProbe(world, prober, server);
+        await prober.Spawn("probe", async () => support = await probe.RunAsync(support));
         support.LeftOut.ToList().ForEach(what => world.Tally.LeftOut.Add(what, 1));
 
         var narrowing = new Narrowing(support, drawn.Clients.Any(static one => one.Steps.OfType<GrantStep>().Any()));

@@ -162,8 +162,9 @@ internal sealed class Narrowing(Support support, bool hasGrants)
         return compared with { Key = key, Count = count };
     }
 
-    private CompactStep Narrow(CompactStep compact) => new(compact.Back < 0 && !Keeps(FutureRevisions) ? 0 : compact.Back)
+    private CompactStep Narrow(CompactStep compact) => compact with
     {
+        Back = compact.Back < 0 && !Keeps(FutureRevisions) ? 0 : compact.Back,
         Exact = Keeps(Validation | FutureRevisions, when: compact.Exact != 0) ? compact.Exact : 0,
     };
 

@@ -58,7 +58,7 @@ internal sealed class StoreProbe(SimWorld world, SimProcess process, CallInvoker
             {
                 if (attempt == MaxAttempts)
                 {
-                    world.Fail(VigilCluster.Progress, $"{attempt} calls failed in a row, the last with {failure.Status}.");
+                    world.Fail(VigilCluster.Progress, $"{attempt} calls failed, the last with {failure.Status}.");
                 }
             }
             catch (BrokenException broken)

@@ -27,7 +27,7 @@ internal sealed record Support(AdapterFeatures Features)
 
     /// <summary>Removes the calls that a server doesn't implement. The requests change nothing.</summary>
     /// <param name="server">The connection.</param>
-    /// <param name="isImplemented">Makes a call until the server responds, and returns whether it has that call.</param>
+    /// <param name="isImplemented">Makes a call, and returns whether the server has it.</param>
     public async Task<Support> ProbeAsync(
         CallInvoker server, Func<Func<CancellationToken, Task>, Task<bool>> isImplemented)
     {

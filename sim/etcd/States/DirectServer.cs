@@ -80,7 +80,8 @@ internal sealed class DirectServer : ServiceBinderBase
             return true;
         }
 
-        public Task WriteAsync(TResponse message) => stream.WriteAsync(Codec.Encode(method.ResponseMarshaller, message));
+        public Task WriteAsync(TResponse message) =>
+            stream.WriteAsync(Codec.Encode(method.ResponseMarshaller, message));
 
         public Task WriteAsync(TResponse message, CancellationToken cancellationToken) =>
             cancellationToken.IsCancellationRequested ? Task.FromCanceled(cancellationToken) : WriteAsync(message);

@@ -50,9 +50,10 @@ internal sealed class WatchSearch(WatchBounds bounds, ConformanceOptions options
             .Action("start", Starts, (system, watch) => system.WatchAsync(watch)).AtMost(bounds.Watches)
             .Action("break the stream of watch", WatchesWith(watch => watch.Stream is not null), Break)
             .AtMost(bounds.Breaks)
-            .Action("request progress for watch", WatchesWith(watch => watch is { Stream: not null, IsCreated: true }), Ask)
+            .Action("request progress for watch", WatchesWith(one => one.Stream is not null && one.IsCreated), Ask)
             .When(system => system.Features.HasFlag(ProgressRequests)).AtMost(bounds.ProgressRequests);
-        return (bounds is { Writes: > 0, Watches: > 0 } ? search.Sometimes(Events) : search).With(declared => declared with
+        search = bounds is { Writes: > 0, Watches: > 0 } ? search.Sometimes(Events) : search;
+        return search.With(declared => declared with
         {
             Goals = [static system => system.FindOwed()],
             LeftOut = _leftOut,
@@ -103,7 +104,8 @@ internal sealed class WatchSearch(WatchBounds bounds, ConformanceOptions options
 
     private static IEnumerable<Request> Compactions(WatchSystem system)
     {
-        for (var revision = Math.Max(2, system.Model.CompactRevision + 1); revision <= system.Model.Revision; revision++)
+        var model = system.Model;
+        for (var revision = Math.Max(2, model.CompactRevision + 1); revision <= model.Revision; revision++)
         {
             yield return new CompactRequest(revision);
         }

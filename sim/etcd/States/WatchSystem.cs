@@ -153,13 +153,13 @@ internal sealed class WatchSystem
         }
 
         // A request that changes nothing has the revision of the write before it.
-        foreach (var (request, response) in _unchecked.OrderBy(
-            static call => (call.Response.Revision, call.Response is CompactResponse or DeleteRangeResponse { Deleted: 0 })))
+        foreach (var (request, response) in _unchecked.OrderBy(static call => call.Response.Revision)
+            .ThenBy(static call => call.Response is CompactResponse or DeleteRangeResponse { Deleted: 0 }))
         {
             var expected = Model.Apply(request);
+            var isEqual = ResponseMatch.IsEqual(request, expected, response, out _);
             Violations.Require(
-                request is CompactRequest
-                    || (expected.Revision == response.Revision && ResponseMatch.IsEqual(request, expected, response, out _)),
+                isEqual && (request is CompactRequest || expected.Revision == response.Revision),
                 Law.LinearizableRevisions,
                 $"{request} has a wrong response: {Difference.Of(expected, response)}.");
         }

@@ -15,7 +15,8 @@ internal sealed record Workload(
         this with { Clients = [.. Clients.Select(client => new ClientScript([.. client.Steps.Select(replace)]))] };
 
     /// <summary>Whether there are no faults and a single server responds without latency.</summary>
-    internal bool IsCalm => World is { Members: 0, Latencies: <= 1 } && Faults.Count == 0;
+    /// <remarks>With preemption, a compaction can also wait for the scrub of another compaction.</remarks>
+    internal bool IsCalm => World is { Members: 0, Latencies: <= 1, Preempts: false } && Faults.Count == 0;
 
     /// <summary>The longest pause of a watch's reader after a response.</summary>
     internal TimeSpan LongestRest => TimeSpan.FromMilliseconds(

@@ -166,7 +166,7 @@ internal sealed record WorldOptions
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public Embedding Embedding { get; init; }
 
-    /// <summary>Whether other steps can run at each release of the store's lock. Clusters ignore it.</summary>
+    /// <summary>Whether other steps can run at each release of the store's lock, without members or a quota.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Preempts { get; init; }
 

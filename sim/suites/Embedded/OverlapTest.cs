@@ -120,14 +120,14 @@ internal sealed class OverlapTest(SimWorld world)
 
         foreach (var (name, call) in DrawCalls().Where(one => App.IsDurable || one.Key != nameof(Store.BackupAsync)))
         {
-            var (before, count) = (_changes.Count, _random.Between("writes", 1, 8));
+            var count = _random.Between("writes", 1, 8);
             var writes = App.Process.Spawn("writer", () => WriteAsync(count));
             await ReaderPauses.YieldAsync(_random.Below("delay", 6));
             var first = _changes.Count;
             var result = await call(this);
             var overlaps = _isWriting || _changes.Count > first;
             await writes;
-            world.Log("test", () => $"{name} returns {result?.Actual} beside the writes {before + 1} to {_changes.Count}");
+            world.Log("test", () => $"{name} returns '{result?.Actual}' during writes {first} to {_changes.Count}");
             Check(name, result, first);
             if (overlaps)
             {
@@ -210,7 +210,7 @@ internal sealed class OverlapTest(SimWorld world)
         }
         catch (Exception failure) when (App.Explains(failure) || failure is Storage.StorageException)
         {
-            world.Check(!failure.Message.Contains("cluster", StringComparison.Ordinal), failure.Message);
+            world.Check(!failure.Message.Contains("cluster", StringComparison.Ordinal), ExceptionText.Of(failure));
             world.Reach("a call gave up");
         }
     }

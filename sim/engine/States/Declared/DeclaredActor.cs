@@ -111,7 +111,8 @@ internal sealed class DeclaredActor<T> : Actor<Move, ulong, DeclaredView>
         switch (input.Kind)
         {
             case MoveKind.Continuation:
-                describe?.Invoke($"{(context.NameOf(input.Index) is [_, ..] method ? method : "a callback")} continues");
+                describe?.Invoke(
+                    $"{(context.NameOf(input.Index) is [_, ..] method ? method : "a callback")} continues");
                 context.RunNext(input.Index);
                 break;
             case MoveKind.Timer:

@@ -95,7 +95,9 @@ internal sealed class DeclaredSpace<T>(Declarations<T> declared) : StateSpace<in
             }
         }
 
-        return unmet == 0 ? null : Rebuild(state).FindViolation([declared.Goals[BitOperations.TrailingZeroCount(unmet)]]);
+        return unmet == 0
+            ? null
+            : Rebuild(state).FindViolation([declared.Goals[BitOperations.TrailingZeroCount(unmet)]]);
     }
 
     private DeclaredActor<T> Rebuild(int state) => (DeclaredActor<T>)Instances.Rebuild(state);

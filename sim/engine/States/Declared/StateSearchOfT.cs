@@ -92,7 +92,7 @@ public sealed class StateSearch<T> : StateSearch
         return With(declared => declared with { Situations = declared.Situations.Add((name, holds)) });
     }
 
-    /// <summary>Adds a situation that the system must report with <see cref="StateWorld.Reach"/> on some path.</summary>
+    /// <summary>Adds a situation that some path must report with <see cref="StateWorld.Reach"/>.</summary>
     /// <param name="name">The name of the situation.</param>
     public StateSearch<T> Sometimes(string name) =>
         With(declared => declared with { Situations = declared.Situations.Add((name, null)) });
@@ -105,7 +105,7 @@ public sealed class StateSearch<T> : StateSearch
         AtRest = declared.AtRest.Add(ToCheck(name, holds, "No fair action is left, but the condition doesn't hold.")),
     });
 
-    /// <summary>Requires that from every state, fair actions alone can lead to a state that meets a condition.</summary>
+    /// <summary>Requires that from every state, fair actions alone can make a condition true.</summary>
     /// <exception cref="InvalidOperationException">The search already has 32 such conditions.</exception>
     /// <inheritdoc cref="Always"/>
     public StateSearch<T> Eventually(string name, Func<T, bool> holds) => _declared.Goals.Length == MaxGoals
@@ -126,7 +126,8 @@ public sealed class StateSearch<T> : StateSearch
             ? new HashRules(_declared.Rules) { ConstantTypes = [typeof(TOwner)] }
             : new HashRules(_declared.Rules) { IgnoredFields = [(typeof(TOwner), [.. fields])] };
         return rules.UnknownFields.Except(_declared.Rules.UnknownFields).FirstOrDefault() is { } unknown
-            ? throw new ArgumentException($"There is no field {unknown}. Name the type that declares it.", nameof(fields))
+            ? throw new ArgumentException(
+                $"There is no field {unknown}. Name the type that declares it.", nameof(fields))
             : With(declared => declared with { Rules = rules });
     }
 

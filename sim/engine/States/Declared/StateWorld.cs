@@ -3,7 +3,7 @@ using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.Testing;
 
-/// <summary>Provides the clock, the background tasks and the trace of a system in a <see cref="StateSearch"/>.</summary>
+/// <summary>Provides the clock, the tasks and the trace of a system in a <see cref="StateSearch"/>.</summary>
 /// <remarks>Each instance of the system has its own world. This class is not thread-safe.</remarks>
 public sealed class StateWorld : ISpawner
 {

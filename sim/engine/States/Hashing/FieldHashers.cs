@@ -74,7 +74,8 @@ internal sealed class FieldHashers(HashRules rules)
     };
 
     private Delegate? FindStructRule(Type type) =>
-        rules.All(static its => its.Structs).FirstOrDefault(rule => rule.Method.GetParameters()[1].ParameterType == type);
+        rules.All(static its => its.Structs)
+            .FirstOrDefault(rule => rule.Method.GetParameters()[1].ParameterType == type);
 
     private BlockExpression AddInline(Expression array, int length)
     {
@@ -92,7 +93,8 @@ internal sealed class FieldHashers(HashRules rules)
         TypeCode.Boolean => Expression.Condition(value, Expression.Constant(1L), Expression.Constant(0L)),
         TypeCode.Single or TypeCode.Double => Expression.Call(
             new Func<double, long>(BitConverter.DoubleToInt64Bits).Method, Expression.Convert(value, typeof(double))),
-        _ when value.Type == typeof(nuint) => Expression.Convert(Expression.Convert(value, typeof(ulong)), typeof(long)),
+        _ when value.Type == typeof(nuint) =>
+            Expression.Convert(Expression.Convert(value, typeof(ulong)), typeof(long)),
         _ => Expression.Convert(value, typeof(long)),
     };
 

@@ -111,7 +111,7 @@ internal static class Watchdog
         }
     }
 
-    /// <summary>Whether the live objects of the process exceed a size. It collects garbage only near that size.</summary>
+    /// <summary>Whether the live objects exceed a size. It collects garbage only near that size.</summary>
     public static bool HeapExceeds(long bytes) =>
         GC.GetTotalMemory(forceFullCollection: false) > bytes && GC.GetTotalMemory(forceFullCollection: true) > bytes;
 

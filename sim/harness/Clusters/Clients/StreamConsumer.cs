@@ -197,7 +197,8 @@ internal sealed class StreamConsumer(
         while (_unsent is [var (place, mayBeRefused, resumed), ..] && !(step.Resumes && _owed.Records.Any()))
         {
             _unsent.RemoveAt(0);
-            await requests.WriteAsync(place == Invalid ? Refuse() : Create(resumed ?? Start(place), mayBeRefused), stop);
+            var request = place == Invalid ? Refuse() : Create(resumed ?? Start(place), mayBeRefused);
+            await requests.WriteAsync(request, stop);
         }
     }
 
