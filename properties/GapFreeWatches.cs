@@ -29,7 +29,7 @@ public sealed class GapFreeWatches : GuaranteeTests
     [Fact]
     [Trait("Category", "Slow")]
     public Task Catches_a_client_that_resumes_from_now() =>
-        SeededBug.MustBeCaughtAsync("ResumeFromNow", Under_Coyote, "Resumable", maxSteps: 6);
+        SeededBug.MustBeCaughtAsync("ResumeFromNow", Under_Coyote, "Convergence", maxSteps: 6);
 
     [Fact]
     [Trait("Category", "Long")]

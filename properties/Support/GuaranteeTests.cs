@@ -13,6 +13,9 @@ namespace Vigil.Properties.Support;
 /// <summary>The tests that each of the three main guarantees must pass.</summary>
 public abstract class GuaranteeTests
 {
+    /// <summary>Coyote's steps are expensive, so the default tests leave longer bursts to Vigil's scheduler.</summary>
+    private const int ShortBurst = 70;
+
     private static readonly RequiredOptions StepOptions =
         new(typeof(PutStep), typeof(GetStep), typeof(WatchStep), typeof(StreamStep));
 
@@ -25,8 +28,10 @@ public abstract class GuaranteeTests
     /// <summary>How often each kind of step occurs in the sequential cases.</summary>
     private protected virtual StepWeights Weights => new(Requests: 2, Watches: 2, Compactions: 2);
 
+    private Gen<Case> Embedded => Cases(EmbeddedCases.Strategies, schedules: 3, ShortBurst);
+
     [SeededProperty(MaxTest = 800)]
-    public Property Under_Coyote() => ForAll(Cases(Case.Coyote, schedules: 3));
+    public Property Under_Coyote() => ForAll(Cases(Case.Coyote, schedules: 3, ShortBurst));
 
     [SeededProperty(MaxTest = 3_000)]
     [Trait("Category", "Long")]
@@ -46,10 +51,10 @@ public abstract class GuaranteeTests
     public Property On_three_members_in_a_long_search() => OnThreeMembers(Case.Vigil, schedules: 5);
 
     [SeededProperty(MaxTest = 240)]
-    public Property Embedded_in_memory() => ForAll(Cases(EmbeddedCases.Strategies, schedules: 3).InMemory());
+    public Property Embedded_in_memory() => ForAll(Embedded.InMemory());
 
     [SeededProperty(MaxTest = 240)]
-    public Property Embedded_on_disk() => ForAll(Cases(EmbeddedCases.Strategies, schedules: 3).OnDisk());
+    public Property Embedded_on_disk() => ForAll(Embedded.OnDisk());
 
     [SeededProperty(MaxTest = 400)]
     public Property With_every_option() => SequentialProperties.WithEveryOption(Weights);

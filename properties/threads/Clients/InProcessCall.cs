@@ -14,8 +14,6 @@ internal sealed class InProcessCall(
     string method, Metadata headers, MessagePipe<WatchResponse> responses, CancellationTokenSource ending)
     : ServerCallContext, ICallTransport, IMessageOutput
 {
-    private readonly List<ArrayBufferWriter<byte>> _unflushed = [];
-
     public bool IsPaced => false;
 
     public TimeSpan StalledFor => TimeSpan.Zero;
@@ -50,16 +48,12 @@ internal sealed class InProcessCall(
 
     public IBufferWriter<byte> BeginMessage(int length)
     {
-        _unflushed.Add(new ArrayBufferWriter<byte>(Math.Max(1, length)));
-        return _unflushed[^1];
+        var bytes = new ArrayBufferWriter<byte>(Math.Max(1, length));
+        responses.Buffer(() => WatchResponse.Parser.ParseFrom(bytes.WrittenSpan));
+        return bytes;
     }
 
-    public async ValueTask FlushAsync(CancellationToken stop)
-    {
-        WatchResponse[] messages = [.. _unflushed.Select(bytes => WatchResponse.Parser.ParseFrom(bytes.WrittenSpan))];
-        _unflushed.Clear();
-        await responses.WriteAsync(messages, CancellationToken.None);
-    }
+    public async ValueTask FlushAsync(CancellationToken stop) => await responses.FlushAsync(CancellationToken.None);
 
     protected override ContextPropagationToken CreatePropagationTokenCore(ContextPropagationOptions? options) =>
         throw new NotSupportedException("No service propagates a call.");

@@ -7,6 +7,7 @@ namespace Vigil.Properties.Threads.Clients;
 internal sealed class MessagePipe<T> : IClientStreamWriter<T>, IServerStreamWriter<T>, IAsyncStreamReader<T>
 {
     private readonly Channel<T> _messages = Channel.CreateUnbounded<T>();
+    private readonly Queue<Func<T>> _unflushed = new();
     private T? _current;
     private bool _isWriting;
 
@@ -19,17 +20,25 @@ internal sealed class MessagePipe<T> : IClientStreamWriter<T>, IServerStreamWrit
 
     public Task WriteAsync(T message) => WriteAsync(message, CancellationToken.None);
 
-    public Task WriteAsync(T message, CancellationToken cancellationToken) => WriteAsync([message], cancellationToken);
+    public Task WriteAsync(T message, CancellationToken cancellationToken)
+    {
+        var copy = InProcessChannel.Copy(message);
+        Buffer(() => copy);
+        return FlushAsync(cancellationToken);
+    }
+
+    /// <summary>Adds a message that is complete only when the next flush or write sends it.</summary>
+    public void Buffer(Func<T> message) => _unflushed.Enqueue(message);
 
     /// <summary>Takes two steps. As in gRPC, a write must not start before the previous write has ended.</summary>
-    public async Task WriteAsync(T[] messages, CancellationToken cancellationToken)
+    public async Task FlushAsync(CancellationToken cancellationToken)
     {
         Assert.False(Interlocked.Exchange(ref _isWriting, true), "Two writes to a stream overlap.");
         try
         {
-            foreach (var message in messages)
+            while (_unflushed.TryDequeue(out var message))
             {
-                await _messages.Writer.WriteAsync(InProcessChannel.Copy(message), cancellationToken);
+                await _messages.Writer.WriteAsync(message(), cancellationToken);
             }
 
             await Task.Yield();

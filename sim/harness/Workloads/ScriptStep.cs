@@ -61,7 +61,8 @@ internal sealed record DeleteStep(int Key, int Count, bool PrevKv) : ScriptStep;
 /// <param name="Key">The first key.</param>
 /// <param name="Count">The number of keys; 1 sends a single-key request without a range end.</param>
 /// <param name="Back">
-/// The revision to read, as an offset back from the newest one that the client knows; 0 for the current state.
+/// The revision to read, as an offset back from the newest one that the client knows; 0 for the current state,
+/// and negative for a future revision.
 /// </param>
 /// <param name="Limit">The maximum number of pairs to return; 0 for all.</param>
 internal sealed record GetStep(int Key, int Count, int Back, int Limit) : ScriptStep

@@ -63,6 +63,20 @@ internal sealed class EmbeddedConsumer(
     /// <summary>Calls <c>WatchAsync</c>, and returns the function that enumerates its result.</summary>
     private Func<Task> Watch(VigilStore store)
     {
+        if (_next is not null || request.StartRevision > 0)
+        {
+            return Call(store);
+        }
+
+        // A watch from now doesn't report its start. Under this monitor, no write lands between the two calls.
+        lock (app.Member)
+        {
+            return Call(store);
+        }
+    }
+
+    private Func<Task> Call(VigilStore store)
+    {
         _cancellation = new CancellationTokenSource();
         var options = request.ToEmbedded() with
         {
@@ -94,7 +108,8 @@ internal sealed class EmbeddedConsumer(
     {
         try
         {
-            _beganUpToDate = _next > store.CurrentRevision;
+            // With preemption, a write can land between this look and the start of the enumeration.
+            _beganUpToDate = app.Interruptions is null && _next > store.CurrentRevision;
             await consume();
             fail(Law.InTime, $"{_record} ended without an exception.");
         }
