@@ -5,7 +5,6 @@ using Vigil.Properties.Sequential;
 using Vigil.Properties.Support;
 using Vigil.Sim.Harness;
 using Vigil.Sim.Suites;
-using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Properties;

@@ -2,7 +2,6 @@ using Vigil.Core;
 using Vigil.Replica;
 using Vigil.Server;
 using Vigil.Sim.Etcd;
-using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 using Xunit;
 

@@ -1,7 +1,6 @@
 using Vigil.Seams;
 using Vigil.Sim.Engine;
 using Vigil.Sim.Harness;
-using Vigil.Sim.ModelChecker;
 using Vigil.Sim.Suites;
 using Vigil.Sim.Sweeps;
 using Xunit;

@@ -1,6 +1,5 @@
 using Vigil.Sim.Engine;
 using Vigil.Sim.Harness;
-using Vigil.Sim.ModelChecker;
 using Vigil.Sim.Suites;
 using Vigil.Sim.Sweeps;
 using Xunit;

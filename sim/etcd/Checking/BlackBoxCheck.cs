@@ -2,7 +2,6 @@ using Grpc.Core;
 using Vigil.Client;
 using Vigil.Model;
 using Vigil.Sim.Engine;
-using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Harness;
 
 namespace Vigil.Sim.Etcd;

@@ -95,7 +95,9 @@ internal sealed class DirectServer : ServiceBinderBase
 
         protected override string PeerCore => "client";
 
+#pragma warning disable RS0030 // gRPC's signature requires the type. No clock is read.
         protected override DateTime DeadlineCore => DateTime.MaxValue;
+#pragma warning restore RS0030
 
         protected override Metadata RequestHeadersCore => Metadata.Empty;
 

@@ -107,8 +107,8 @@ internal sealed class OverlapTest(SimWorld world)
     }
 
     /// <summary>A compaction comes last, because the history of a key must be complete.</summary>
-    private IEnumerable<KeyValuePair<string, Func<OverlapTest, Task<Result?>>>> DrawCalls() =>
-        Calls.Where(_ => _random.Chance("calls", 30)).ToList();
+    private List<KeyValuePair<string, Func<OverlapTest, Task<Result?>>>> DrawCalls() =>
+        [.. Calls.Where(_ => _random.Chance("calls", 30))];
 
     private async Task CallBesideWritesAsync()
     {

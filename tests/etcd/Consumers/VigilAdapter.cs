@@ -1,7 +1,6 @@
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Client;
-using Vigil.Sim.Etcd;
 
 namespace Vigil.Tests.Etcd.Consumers;
 

@@ -54,8 +54,8 @@ internal sealed class LinearizableGuarantee : Guarantee
 
             // A read at the revision of a put shows that put.
             if (call is { Request: RangeRequest get, Outcome.Response: RangeResponse read } && ReadsWholeRange(get)
-                && puts[get.Revision > 0 ? get.Revision : read.Revision].FirstOrDefault() is
-                    { Request: PutRequest { IgnoreValue: false } put } write
+                && puts[get.Revision > 0 ? get.Revision : read.Revision].FirstOrDefault() is { } write
+                && write.Request is PutRequest { IgnoreValue: false } put
                 && get.Range.Contains(put.Key) && !read.Kvs.Any(kv => kv.Key == put.Key && kv.Value == put.Value))
             {
                 yield return $"{call} does not show {write}.";

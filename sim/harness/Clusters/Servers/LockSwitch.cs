@@ -1,5 +1,5 @@
-using System.Collections.Concurrent;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using Vigil.Core;
 using Vigil.Sim.Engine;
 
@@ -12,7 +12,7 @@ namespace Vigil.Sim.Harness;
 /// </remarks>
 internal static class LockSwitch
 {
-    private static readonly ConcurrentDictionary<Type, FieldInfo[]> Fields = new();
+    private static readonly ConditionalWeakTable<Type, FieldInfo[]> Fields = [];
 
     /// <summary>Begins to switch at the releases of a store's lock.</summary>
     /// <param name="store">The store.</param>
@@ -36,7 +36,7 @@ internal static class LockSwitch
     {
         if (part is not null && parts.Add(part))
         {
-            Array.ForEach(Fields.GetOrAdd(part.GetType(), FieldsOf), field => Collect(field.GetValue(part), parts));
+            Array.ForEach(Fields.GetValue(part.GetType(), FieldsOf), field => Collect(field.GetValue(part), parts));
         }
     }
 

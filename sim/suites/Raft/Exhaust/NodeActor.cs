@@ -1,6 +1,5 @@
 using Vigil.Raft;
 using Vigil.Sim.Engine;
-using Vigil.Sim.ModelChecker;
 
 namespace Vigil.Sim.Suites;
 
