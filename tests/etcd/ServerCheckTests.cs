@@ -26,7 +26,7 @@ public sealed class ServerCheckTests
         var result = Search(keepsData: false, new ConformanceOptions { Excluded = AdapterFeatures.Restarts });
 
         result.ThrowIfFailed();
-        Assert.Equal(["Restarts, because they are excluded"], result.LeftOut);
+        Assert.Equal(["Restarts, because of an exclusion"], result.LeftOut);
         Assert.Contains("Restarts", Search(keepsData: false, new()).Failure?.Message, StringComparison.Ordinal);
     }
 

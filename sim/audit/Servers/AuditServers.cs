@@ -150,7 +150,7 @@ internal abstract class AuditServers : IAsyncDisposable
     public async Task ProbeAsync(AdapterFeatures excluded)
     {
         using var channel = OpenChannel(_urls[0]);
-        Support = await Support.Without(excluded, "they are excluded")
+        Support = await Support.Without(excluded, "of an exclusion")
             .ProbeAsync(channel.CreateCallInvoker(), HasAsync);
         if (Count > 1 && !await HasAsync(stop => _operators[0].HashKvAsync(revision: 0, stop)))
         {

@@ -17,7 +17,10 @@ internal static class ConformancePlans
     {
         var choices = new ChoiceStream(new RandomWalk((ulong)random.Next(int.MaxValue)));
         var cases = WorkloadRandom.Times(Cases, () => Guarantee.All[random.Next(Guarantee.All.Count)].Draw(choices));
-        var narrowing = new Narrowing(new Support(AdapterFeatures.All), hasGrants: true);
+
+        // Only a round without leases can omit the values of a read.
+        var features = random.Chance(50) ? AdapterFeatures.All : AdapterFeatures.All & ~AdapterFeatures.Leases;
+        var narrowing = new Narrowing(new Support(features), hasGrants: true);
         var scripts = cases.SelectMany(one => narrowing.Apply(one).Clients).ToList();
         return Enumerable.Range(0, Clients).Select(number => new AuditClient(
             [.. scripts.Where((_, index) => index % Clients == number).SelectMany(one => one.Steps).Select(ToStep)])
@@ -32,7 +35,8 @@ internal static class ConformancePlans
     /// <summary>Replaces each step with the nearest steps that a server supports.</summary>
     public static AuditPlan Narrow(AuditPlan story, Support support)
     {
-        var narrowing = new Narrowing(support, hasGrants: true);
+        var narrowing = new Narrowing(
+            support, hasGrants: story.Clients.Any(static one => one.Steps.Any(static step => step.Do is GrantStep)));
         return story with { Clients = [.. story.Clients.Select(one => one with { Steps = [.. Narrowed(one)] })] };
 
         IEnumerable<AuditStep> Narrowed(AuditClient client) =>

@@ -53,7 +53,7 @@ internal sealed class BlackBoxCheck : ConformanceCheck
 
         var support = new Support(AdapterFeatures.All)
             .Without(subject.Impossible.Features, subject.Impossible.Reason)
-            .Without(options.Excluded | ~subject.Features, "they are excluded");
+            .Without(options.Excluded | ~subject.Features, "of an exclusion");
         var (prober, server) = connections[^1];
         var probe = new StoreProbe(world, prober, server);
         await prober.Spawn("probe", async () => support = await probe.RunAsync(support));

@@ -120,7 +120,7 @@ internal sealed class WatchSearch(WatchBounds bounds, ConformanceOptions options
 
     private WatchSystem Create(StateWorld world, (Action<ServiceBinderBase> Bind, AdapterFeatures Features) store)
     {
-        var support = new Support(Searched).Without(options.Excluded | ~store.Features, "they are excluded");
+        var support = new Support(Searched).Without(options.Excluded | ~store.Features, "of an exclusion");
         _leftOut.UnionWith(support.LeftOut);
         return new WatchSystem(world, this, store.Bind, support.Features);
     }
