@@ -67,18 +67,27 @@ internal static class SharedFields
     public static bool IsOfStateMachine(TypeDef type) => type.Interfaces.Any(static one =>
         one.Interface.FullName == "System.Runtime.CompilerServices.IAsyncStateMachine");
 
-    /// <summary>How an instruction uses a field; null if it only names it.</summary>
+    /// <summary>How an instruction uses the value of a field; null if it doesn't.</summary>
     public static SharedUse? Use(Code code, FieldDef field, bool isVolatile, string where)
     {
         UseKind? kind = code switch
         {
             Code.Ldfld or Code.Ldsfld => isVolatile ? UseKind.AtomicRead : UseKind.Read,
             Code.Stfld or Code.Stsfld => isVolatile ? UseKind.Atomic : UseKind.Write,
-            Code.Ldflda or Code.Ldsflda => UseKind.Atomic,
             _ => null,
         };
         return kind is { } known
             ? new SharedUse(field.FullName, CodeName.Of(field.DeclaringType, field.Name), known, where)
             : null;
+    }
+
+    /// <summary>A use of a field through its address. Without parts, the use is atomic.</summary>
+    public static SharedUse UseOfAddress(FieldDef field, FieldParts? parts, string where)
+    {
+        var kind = parts is null ? UseKind.Atomic : parts.Writes ? UseKind.Write : UseKind.Read;
+        return new SharedUse(field.FullName, CodeName.Of(field.DeclaringType, field.Name), kind, where)
+        {
+            Parts = parts,
+        };
     }
 }

@@ -13,8 +13,8 @@ internal enum UseKind
     Write,
 
     /// <summary>
-    /// A volatile write, or an access that takes the address, as for <see cref="Interlocked"/>: threads may switch
-    /// there, but it never races.
+    /// A volatile write, or an address for <see cref="Interlocked"/> or for an unknown use: threads may switch there,
+    /// but it never races.
     /// </summary>
     Atomic,
 
@@ -90,6 +90,9 @@ internal sealed class SharedUse(string what, string name, UseKind kind, string w
     /// <summary>The member that is called on an object of the base library; empty for any other access.</summary>
     public string Member { get; init; } = "";
 
+    /// <summary>What it uses of a field through the field's address; null for any other access.</summary>
+    public FieldParts? Parts { get; init; }
+
     /// <summary>Whether it enters a lock.</summary>
     public bool IsLock { get; } = name == ThreadSafeCalls.Lock;
 
@@ -138,6 +141,8 @@ internal sealed class SharedUse(string what, string name, UseKind kind, string w
         _ => "used",
     };
 
+    private FieldParts PartsOrWhole => Parts ?? (MayWrite ? FieldParts.Write("") : FieldParts.Read(""));
+
     /// <summary>Whether the site of a choice is the <see cref="Site"/> of a use.</summary>
     public static bool IsSite(string site) => site.StartsWith(SitePrefix, StringComparison.Ordinal);
 
@@ -148,7 +153,8 @@ internal sealed class SharedUse(string what, string name, UseKind kind, string w
     /// <summary>Whether two threads race that do both at once.</summary>
     public bool RacesWith(SharedUse other) =>
         kind is UseKind.Read or UseKind.Write && other.Kind is UseKind.Read or UseKind.Write
-        && (kind == UseKind.Write || other.Kind == UseKind.Write) && what == other.What;
+        && (kind == UseKind.Write || other.Kind == UseKind.Write) && what == other.What
+        && PartsOrWhole.ConflictsWith(other.PartsOrWhole);
 
     /// <inheritdoc/>
     /// <remarks>The default would go through a hook, at each use.</remarks>

@@ -27,6 +27,7 @@ internal sealed class SharedUseWriter
     private readonly HashSet<FieldDef> _readOnly;
     private readonly int _first;
     private readonly List<SharedUse> _uses = [];
+    private readonly AddressUses _addresses = new();
 
     private SharedUseWriter(ModuleDef module, int first, CodeOwner owner, bool tellsAll)
     {
@@ -123,7 +124,7 @@ internal sealed class SharedUseWriter
         var where = CodeName.Of(method.DeclaringType, method.Name);
         var line = "";
         var outside = _outside?.Of(method);
-        var finder = new AccessFinder(method, _owner, _readOnly);
+        var finder = new AccessFinder(method, _owner, _readOnly, _addresses);
         var hasMarkers = _owner == CodeOwner.Project && outside is null;
         List<Local> spare = [];
         var all = body.Instructions;
@@ -225,10 +226,16 @@ internal sealed class SharedUseWriter
 
         // A generic class has separate static fields for each list of type arguments.
         var isStatic = instruction.OpCode.Code is Code.Ldsfld or Code.Ldsflda or Code.Stsfld;
-        Instruction[] owner = access.Above is not null ? [OpCodes.Dup.ToInstruction()]
+        Instruction[] owner = access.SavedOwner is { } saved ? [OpCodes.Ldloc.ToInstruction(saved)]
+            : access.Above is not null ? [OpCodes.Dup.ToInstruction()]
             : isStatic && instruction.Operand is IField { DeclaringType: TypeSpec generic }
                 ? [OpCodes.Ldtoken.ToInstruction(generic), OpCodes.Call.ToInstruction(_typeOf)]
             : [OpCodes.Ldnull.ToInstruction()];
+        if (access.SavesOwnerIn is { } variable)
+        {
+            owner = [.. owner, OpCodes.Dup.ToInstruction(), OpCodes.Stloc.ToInstruction(variable)];
+        }
+
         return
         [
             .. Enumerable.Reverse(arguments).Select(static local => OpCodes.Stloc.ToInstruction(local)),

@@ -61,6 +61,7 @@ internal static class SharedUses
                 writer.Write((byte)use.Kind);
                 writer.Write(use.Where);
                 writer.Write(use.Member);
+                writer.Write(use.Parts?.Text ?? "");
             }
         }
 
@@ -81,6 +82,7 @@ internal static class SharedUses
             uses[i] = new SharedUse(what, reader.ReadString(), (UseKind)reader.ReadByte(), reader.ReadString())
             {
                 Member = reader.ReadString(),
+                Parts = reader.ReadString() is [_, ..] parts ? new FieldParts(parts) : null,
                 Owner = owner,
                 Number = NumberOf(what),
             };

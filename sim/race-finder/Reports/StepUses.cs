@@ -33,8 +33,8 @@ internal sealed class StepUses
         {
             Keep(null, what);
         }
-        else if (use.IsExact && use.Kind != UseKind.Atomic && use.What.Contains("::", StringComparison.Ordinal)
-            && (use.IsOwn || _paused.Contains(use.What)))
+        else if (use.IsExact && use.Kind != UseKind.Atomic && use.Parts is null
+            && use.What.Contains("::", StringComparison.Ordinal) && (use.IsOwn || _paused.Contains(use.What)))
         {
             _last = (owner, use);
         }

@@ -185,7 +185,7 @@ internal sealed class SwitchPoints
                 ? DatabaseCalls.Shorten(command.CommandText)
                 : "";
         }
-        else if (use.Kind == UseKind.Atomic)
+        else if (use.Kind == UseKind.Atomic || use.Parts is not null)
         {
             me.Addressed = owner;
         }
