@@ -83,15 +83,16 @@ public sealed partial class ConcurrentTest<T>
         return With(Specification with { MaxCalls = (before, perThread, after) });
     }
 
-    /// <summary>Makes the test fail for differences that are otherwise only warnings.</summary>
-    /// <remarks>
-    /// Calls must then share the same objects as in a sequential order. A returned sequence and a timer's callback must
-    /// appear atomic. Time also passes in a test that has a model or an invariant.
-    /// </remarks>
-    public ConcurrentTest<T> Strict() => With(Specification with { IsStrict = true });
+    /// <summary>Makes every difference from the sequential orders fail the test, which is the default.</summary>
+    public ConcurrentTest<T> Strict() => With(Specification with { Allowed = Differences.None });
+
+    /// <summary>Allows differences that are correct for the class, in addition to those allowed before.</summary>
+    /// <param name="differences">The differences that don't fail the test.</param>
+    public ConcurrentTest<T> Allow(Differences differences) =>
+        With(Specification with { Allowed = Specification.Allowed | differences });
 
     /// <summary>Declares that the test looks only for hangs, exceptions, data races and failed assertions.</summary>
-    /// <remarks>Returned values aren't compared. Any other test that compares no value is incomplete.</remarks>
+    /// <remarks>Returned values aren't compared. Any other test that compares no value fails.</remarks>
     public ConcurrentTest<T> WithoutValues() => With(Specification with { IgnoresValues = true });
 
     /// <summary>Checks that the operations are linearizable, in generated scenarios and schedules.</summary>

@@ -5,7 +5,7 @@ namespace Vigil.Sim.Concurrency;
 /// <summary>Checks that some sequential order explains a concurrent history.</summary>
 /// <remarks>
 /// Some differences also occur in correct classes. For example, a pool can create a spare object, and a timer's
-/// callback need not be atomic. Unless the test is strict, such a difference is only a warning.
+/// callback need not be atomic. Such a difference fails the test unless the test allows it.
 /// </remarks>
 /// <param name="specification">The declaration.</param>
 /// <param name="history">The concurrent history.</param>
@@ -15,94 +15,105 @@ internal sealed class HistoryCheck(Specification specification, HistoryEntry[] h
     /// <summary>How often a sequential order must give the same results before a race is reported.</summary>
     private const int DeterminismRuns = 12;
 
-    private readonly Comparison _strictest = specification.ComparesValues ? Comparison.Identity : Comparison.AnyValue;
+    private static readonly Differences[] OfResults =
+        [Differences.Instances, Differences.ChangingSequences, Differences.PartialCallbacks, Differences.LiveObjects];
 
     /// <summary>Getters can block or have side effects, so they only run to confirm a failure.</summary>
     private bool _callsGetters;
 
     /// <summary>Checks the history.</summary>
-    /// <returns>Describes a difference that the test tolerates; null if there is none.</returns>
     /// <exception cref="ConcurrencyException">No order explains the history.</exception>
     /// <exception cref="InvalidOperationException">The class is not deterministic.</exception>
-    public async Task<string?> RunAsync()
+    public async Task RunAsync()
     {
         var allReturned = !Array.Exists(history, static entry => entry.IsPending || entry.Result.Exception is not null);
         if (!specification.ComparesValues && allReturned)
         {
-            return null;
+            return;
         }
 
-        var strict = Array.ConvertAll(history, _ => _strictest);
-        var isTolerant = specification is { IsStrict: false, ComparesValues: true };
-        var rules = isTolerant ? Array.ConvertAll(history, RuleOf) : strict;
+        var rules = RulesFor(specification.Allowed);
         var search = NewSearch(rules);
         if (await search.FindAsync())
         {
-            return search.AlsoExplains(strict) ? null : await FindToleratedAsync(strict);
+            return;
         }
 
         if (!_callsGetters && Array.Exists(history, static entry => entry.Result.Snapshot is { HasHiddenData: true }))
         {
             // Equal values can have different private fields, as two slices of a buffer do.
             _callsGetters = true;
-            return await RunAsync();
+            await RunAsync();
+            return;
         }
 
-        if (isTolerant && await ExcuseUnstableValuesAsync(rules) is { } operation)
+        if (specification.Allowed.HasFlag(Differences.LiveObjects) && await ExcusesUnstableValuesAsync(rules))
         {
-            return $"`{operation}` returns objects that change or differ between runs, so only their public fields, "
-                + "auto-properties or text were compared; return a copy of their data";
+            return;
         }
 
-        await CheckDeterminismAsync(search.Closest.Order, rules);
-        throw Describe(search);
+        var advice = await FindExcuseAsync() is { } excuse
+            ? $"\nIf the class allows this difference, call Allow(Differences.{excuse})."
+            : "";
+        if (advice.Length == 0)
+        {
+            await CheckDeterminismAsync(search.Closest.Order, rules);
+        }
+
+        throw Describe(search, advice);
     }
 
     private OrderSearch NewSearch(Comparison[] rules) => new(history, newRun, rules, _callsGetters);
 
-    private Comparison RuleOf(HistoryEntry entry)
+    private Comparison[] RulesFor(Differences allowed) => Array.ConvertAll(history, entry =>
     {
-        var isInterleaved = Array.Exists(
-            history, other => entry.Overlaps(other) && (entry.Result.IsInterrupted || other.Duration > TimeSpan.Zero));
-        return isInterleaved ? Comparison.AnyValue : Comparison.Structure;
-    }
+        var isExcused = Array.Exists(history, other => entry.Overlaps(other)
+            && ((entry.Result.IsInterrupted && allowed.HasFlag(Differences.ChangingSequences))
+                || (other.Duration > TimeSpan.Zero && allowed.HasFlag(Differences.PartialCallbacks))));
+        return isExcused || !specification.ComparesValues ? Comparison.AnyValue
+            : allowed.HasFlag(Differences.Instances) ? Comparison.Structure
+            : Comparison.Identity;
+    });
 
-    private async Task<string?> FindToleratedAsync(Comparison[] strict)
+    /// <summary>Finds a further difference with which an order explains the history; null for none.</summary>
+    private async Task<Differences?> FindExcuseAsync()
     {
-        var search = NewSearch(strict);
-        try
+        var strictest = RulesFor(specification.Allowed);
+        foreach (var difference in specification.ComparesValues ? OfResults : [])
         {
-            if (await search.FindAsync())
+            var rules = RulesFor(specification.Allowed | difference);
+            try
             {
+                if (difference == Differences.LiveObjects
+                    ? await ExcusesUnstableValuesAsync(rules)
+                    : !rules.SequenceEqual(strictest) && await NewSearch(rules).FindAsync())
+                {
+                    return difference;
+                }
+            }
+            catch (TooManyOrdersException)
+            {
+                // The failure is already certain. This search could only have added advice.
                 return null;
             }
         }
-        catch (TooManyOrdersException)
-        {
-            // The history is already explained. This search could only have added a warning.
-            return null;
-        }
 
-        var entry = history[search.Closest.Entry];
-        var difference = search.DiffersInIdentity ? "returned other instances than in any sequential order"
-            : entry.Result.IsInterrupted ? "returned a sequence that changed while it was enumerated"
-            : "saw a state between the steps of a timer's callback";
-        return $"`{entry.Call.Operation.Source}` {difference}; call Strict if that is a bug";
+        return null;
     }
 
     /// <summary>Compares only the text of values whose further data is live or random.</summary>
-    /// <returns>The operation of such a value, if an order then explains the history; otherwise null.</returns>
-    private async Task<string?> ExcuseUnstableValuesAsync(Comparison[] rules)
+    /// <returns>Whether an order then explains the history.</returns>
+    private async Task<bool> ExcusesUnstableValuesAsync(Comparison[] rules)
     {
         if (!Array.Exists(history, static entry => entry.Result.Structure != entry.Result.Text))
         {
-            return null;
+            return false;
         }
 
         var byText = NewSearch(Array.ConvertAll(rules, AtMostText));
         if (!await byText.FindAsync())
         {
-            return null;
+            return false;
         }
 
         var (first, second) = (await RunInOrderAsync(byText.Order), await RunInOrderAsync(byText.Order));
@@ -110,14 +121,12 @@ internal sealed class HistoryCheck(Specification specification, HistoryEntry[] h
             || first[entry].Properties != second[entry].Properties
             || (specification.CreateModel is not null && history[entry].Result.Snapshot is { HasCustomText: true }));
         Comparison[] relaxed = [.. rules.Select((rule, entry) => unstable.Contains(entry) ? AtMostText(rule) : rule)];
-        return unstable is [var excused, ..] && await NewSearch(relaxed).FindAsync()
-            ? history[excused].Call.Operation.Source
-            : null;
+        return unstable is [_, ..] && await NewSearch(relaxed).FindAsync();
 
         static Comparison AtMostText(Comparison rule) => rule > Comparison.Text ? Comparison.Text : rule;
     }
 
-    private ConcurrencyException Describe(OrderSearch search)
+    private ConcurrencyException Describe(OrderSearch search, string advice)
     {
         var (_, differing, expected) = search.Closest;
         var observed = history[differing];
@@ -128,7 +137,7 @@ internal sealed class HistoryCheck(Specification specification, HistoryEntry[] h
             : $"{observed} → {Format(expected)} (observed: {Format(observed.Result)})";
         return new ConcurrencyException(
             $"No sequential order of these calls has the same results:\n{HistoryTable.Of(history, null, Format)}\n"
-            + $"In the closest order{(specification.CreateModel is null ? "" : " on the model")}: {difference}",
+            + $"In the closest order{(specification.CreateModel is null ? "" : " on the model")}: {difference}{advice}",
             observed.Result.Exception);
 
         string Format(CallResult result) => search.DiffersInIdentity

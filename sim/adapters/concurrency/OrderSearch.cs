@@ -41,9 +41,6 @@ internal sealed class OrderSearch(
     /// <summary>Whether the values of <see cref="Closest"/> differ only in which objects they share.</summary>
     public bool DiffersInIdentity { get; private set; }
 
-    /// <summary>Whether the order that was found also explains the history under other comparisons.</summary>
-    public bool AlsoExplains(Comparison[] stricter) => FindDifference(stricter, static _ => true) is null;
-
     /// <summary>Returns whether some order explains the history.</summary>
     /// <exception cref="TooManyOrdersException">The search has reached its limit.</exception>
     public async Task<bool> FindAsync()

@@ -12,7 +12,6 @@ internal sealed class ScenarioCheck
     private readonly HistoryEntry[] _entries;
     private readonly Lazy<InstanceRun> _run;
     private bool _isParallel;
-    private string? _tolerated;
 
     public ScenarioCheck(Specification specification, Scenario scenario, IScenarioHost host)
     {
@@ -32,7 +31,6 @@ internal sealed class ScenarioCheck
             HasData = result.Kind == ResultKind.Value && result.Structure != result.Snapshot?.OpaqueType,
             ExpectsValues = _specification.ComparesValues,
             OpaqueType = isTaken ? null : result.Snapshot?.OpaqueType,
-            Tolerated = _tolerated,
         };
 
     /// <inheritdoc cref="GeneratedInput.Outcome"/>
@@ -181,6 +179,6 @@ internal sealed class ScenarioCheck
             new($"The invariant `{source}` is violated after these calls:\n{HistoryTable.Of(Run.History)}", cause);
     }
 
-    private async Task CheckOrderAsync(HistoryEntry[] history) =>
-        _tolerated = await new HistoryCheck(_specification, history, NewSequentialRun).RunAsync() ?? _tolerated;
+    private Task CheckOrderAsync(HistoryEntry[] history) =>
+        new HistoryCheck(_specification, history, NewSequentialRun).RunAsync();
 }

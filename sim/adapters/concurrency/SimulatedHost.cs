@@ -26,9 +26,9 @@ internal sealed class SimulatedHost(ScenarioControl control, Specification speci
     /// <inheritdoc/>
     public int Steps => control.Steps;
 
-    /// <summary>A model or an invariant might not expect time to pass, unless the test says so.</summary>
-    private bool HasTimeSteps =>
-        variant == ScenarioVariant.TimeSteps && (specification.IsOwnModel || specification.IsStrict);
+    /// <summary>A test can say that its model or its invariant doesn't expect time to pass.</summary>
+    private bool HasTimeSteps => variant == ScenarioVariant.TimeSteps
+        && (specification.IsOwnModel || !specification.Allowed.HasFlag(Differences.Time));
 
     /// <summary>Checks the scenario of the current execution. Outside a search, searches the calling test.</summary>
     public static async Task CheckAsync(Specification specification, string test)
@@ -103,7 +103,7 @@ internal sealed class SimulatedHost(ScenarioControl control, Specification speci
     /// <inheritdoc/>
     public object Create(Func<object> factory)
     {
-        if (specification.IsOwnModel)
+        if (specification.Invariant is null)
         {
             control.BeginSteadyRun();
         }

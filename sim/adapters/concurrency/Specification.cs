@@ -14,8 +14,8 @@ internal sealed record Specification(Func<object> Create, Type? DeclaringType)
     /// <summary>The operations that scenarios call before their end.</summary>
     public Operation[] CalledOperations => [.. Operations.Where(static operation => !operation.IsFinal)];
 
-    /// <summary>Whether the test also fails for differences that a correct class can have.</summary>
-    public bool IsStrict { get; init; }
+    /// <summary>The differences from the sequential orders that don't fail the test.</summary>
+    public Differences Allowed { get; init; }
 
     /// <summary>Whether the test looks only for hangs, exceptions and failed assertions.</summary>
     public bool IgnoresValues { get; init; }

@@ -128,7 +128,7 @@ internal sealed class FaultInjector
         if (_stalledStep > 0 && _stalledStep == _scheduler.Steps)
         {
             var time = Stalls[_scheduler.Choices.Next(ChoiceKind.Fault, $"{StallSite}.time", Stalls.Count)];
-            if (clocks.AllowsStall(TimeSpan.FromMilliseconds(time)))
+            if (clocks.AllowsStalls)
             {
                 _onFault?.Invoke("the machine", $"is busy for {time} ms, during which sleeps and timeouts expire");
                 _scheduler.StandStill(TimeSpan.FromMilliseconds(time));

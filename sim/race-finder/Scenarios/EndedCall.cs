@@ -14,7 +14,4 @@ internal sealed record EndedCall(string Operation, string Result, string? Except
 
     /// <summary>The name of a type in the result that has no data to compare; null for none.</summary>
     public string? OpaqueType { get; init; }
-
-    /// <summary>Describes a difference in the call's scenario that the test tolerated; null for none.</summary>
-    public string? Tolerated { get; init; }
 }

@@ -12,7 +12,6 @@ internal sealed class OperationWarnings
 
     private readonly SortedDictionary<string, Results> _operations = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _opaqueTypes = new(StringComparer.Ordinal);
-    private readonly SortedSet<string> _tolerated = new(StringComparer.Ordinal);
 
     /// <summary>Why the test has compared nothing; null if it has compared values, or expects none.</summary>
     public string? Gap
@@ -34,8 +33,7 @@ internal sealed class OperationWarnings
 
     /// <summary>The parts of the results that were not compared.</summary>
     public IEnumerable<string> Advice => _opaqueTypes
-        .Select(static type => $"a returned {type} was compared only by its type; return its data, or discard it")
-        .Concat(_tolerated);
+        .Select(static type => $"a returned {type} was compared only by its type; return its data, or discard it");
 
     /// <summary>Records a call.</summary>
     public void Record(EndedCall call)
@@ -49,11 +47,6 @@ internal sealed class OperationWarnings
         if (call is { ExpectsValues: true, OpaqueType: { } type })
         {
             _opaqueTypes.Add(type);
-        }
-
-        if (call.Tolerated is { } difference)
-        {
-            _tolerated.Add(difference);
         }
     }
 

@@ -41,6 +41,9 @@ internal sealed class Clocks(Scheduler scheduler, ExecutionPlan plan)
     public SimClock Mine =>
         scheduler.Current?.Process.Clock ?? throw new InvalidOperationException("A clock was read outside a step.");
 
+    /// <summary>False in a scenario, whose sequential runs have no stalls. Time passes there only in a step.</summary>
+    public bool AllowsStalls => _runs is null;
+
     /// <summary>The wall clock, in ticks since 1970.</summary>
     public long Wall()
     {
@@ -69,9 +72,6 @@ internal sealed class Clocks(Scheduler scheduler, ExecutionPlan plan)
 
     /// <summary>Ends the runs of a scenario.</summary>
     public void EndSteadyRuns() => _runs = null;
-
-    /// <summary>Whether a stall may take a time. Only a timer justifies a stall that sequential runs lack.</summary>
-    public bool AllowsStall(TimeSpan time) => _runs is null || scheduler.UntilNextTimer() <= time;
 
     private TimeSpan Uptime() =>
         Elapsed() + (BootTime - ControlledThreads.Machines?.Current?.Machine.BootedAt ?? Before);

@@ -249,7 +249,7 @@ internal sealed class SwitchPoints
         var (touched, part) = use.IsExact ? (owner, use.What) : (null, "");
         var time =
             MayTakeTime ? _scheduler.Scheduler.Choices.Next(ChoiceKind.Fault, TimeSite, MaxPaused - _paused + 1) : 0;
-        if (time > 0 && _scheduler.Clocks.AllowsStall(TimeSpan.FromMilliseconds(time)))
+        if (time > 0 && _scheduler.Clocks.AllowsStalls)
         {
             _paused += time;
             _scheduler.Scheduler.StandStill(TimeSpan.FromMilliseconds(time));

@@ -24,7 +24,7 @@ public sealed class VerdictTests
     [Trait("Category", "Long")]
     [InlineData("ResultTests.Lost_update_in_an_async_sequence", @"closest order: Read\(\) → \[")]
     [InlineData("ResultTests.View_that_escapes_its_lock", "(?s)throws InvalidOperation.*PAUSED before the next item")]
-    [InlineData("ResultTests.Two_instances_in_a_strict_test", "(?s)#1 .*#2.*shares other objects")]
+    [InlineData("ResultTests.Two_instances", "(?s)#1 .*#2.*shares other objects")]
     [InlineData("ResultTests.Result_that_is_taken_later", @"Add\(Next\(\)\)")]
     [InlineData("ResultTests.Long_lambda", @"(?s)op1\(\) → .*where +\| op1 is cart => \{")]
     public Task A_further_bug_is_reported(string test, string pattern) => A_bug_is_reported(test, pattern);
@@ -54,6 +54,7 @@ public sealed class VerdictTests
     [InlineData("EnvironmentTests.Rate_limiter")]
     [InlineData("EnvironmentTests.Random_and_timed_results")]
     [InlineData("EnvironmentTests.Atomic_flush")]
+    [InlineData("EnvironmentTests.Refill_timer")]
     [InlineData("EnvironmentTests.Timeout_of_the_whole_test")]
     [InlineData("ResultTests.No_value_on_purpose")]
     public Task A_correct_class_passes_a_long_search(string test) => AssertCleanPassAsync(test, executions: 2000);
@@ -61,25 +62,24 @@ public sealed class VerdictTests
     [Theory]
     [InlineData("ResultTests.No_value", "no value was compared")]
     [InlineData("ResultTests.Constant_value", "always had the same result")]
-    public async Task A_test_that_compares_nothing_is_incomplete(string test, string expected) =>
-        Assert.Contains(expected, (await SearchAsync(test, executions: 30)).FaultGap, StringComparison.Ordinal);
+    public async Task A_test_that_compares_nothing_fails(string test, string expected) =>
+        Assert.Contains(expected, (await SearchAsync(test, executions: 30)).Unchecked, StringComparison.Ordinal);
 
     [Theory]
     [Trait("Category", "Long")]
-    [InlineData("ResultTests.Two_instances", "returned other instances")]
-    [InlineData("ResultTests.Weakly_consistent_sequence", "changed while it was enumerated")]
-    [InlineData("ResultTests.Live_object", "returns objects that change")]
-    public async Task A_difference_that_correct_classes_have_is_a_warning(string test, string expected)
+    [InlineData("ResultTests.Two_instances", "Instances")]
+    [InlineData("ResultTests.Weakly_consistent_sequence", "ChangingSequences")]
+    [InlineData("ResultTests.Live_object", "LiveObjects")]
+    public async Task A_difference_fails_until_the_test_allows_it(string test, string difference)
     {
-        var result = await SearchAsync(test, executions: 2000);
-        Assert.Null(result.Failure?.Text);
-        Assert.Contains(result.Advice, advice => advice.Contains(expected, StringComparison.Ordinal));
+        await A_bug_is_reported(test, $@"call Allow\(Differences\.{difference}\)");
+        await AssertCleanPassAsync($"{test}_that_is_allowed", executions: 2000);
     }
 
     private static async Task AssertCleanPassAsync(string test, int executions)
     {
         var result = await SearchAsync(test, executions);
-        Assert.Null(result.Failure?.Text ?? result.NotSearched ?? result.FaultGap);
+        Assert.Null(result.Failure?.Text ?? result.NotSearched ?? result.Unchecked);
         Assert.Empty(result.Advice);
     }
 
