@@ -12,6 +12,9 @@ internal sealed record ControlledResult(string Test, int Executions, long Steps)
     /// <summary>The most warnings that are listed.</summary>
     private const int MaxWarnings = 3;
 
+    /// <summary>A search whose time ended earlier can have missed its faults by chance.</summary>
+    private const int MinExecutionsForGap = 20;
+
     /// <summary>The number of executions, in words.</summary>
     public string Counted => Executions == 1 ? "1 execution"
         : string.Create(CultureInfo.InvariantCulture, $"{Executions:n0} executions");
@@ -25,6 +28,11 @@ internal sealed record ControlledResult(string Test, int Executions, long Steps)
     /// <summary>Why the test could not be searched; null when it was.</summary>
     public string? NotSearched { get; init; }
 
+    /// <summary>Says why the test was not searched, and how its ordinary run ended; null if it was searched.</summary>
+    public string? Unsearched => !HasRunNormally ? NotSearched
+        : NormalFailure is null ? $"{NotSearched} The test ran once without the search, and passed."
+        : $"{NormalFailure}\nThe test ran once without the search. {NotSearched}";
+
     /// <summary>What was explored and what was not, in one line.</summary>
     public string Explored { get; init; } = "";
 
@@ -32,13 +40,21 @@ internal sealed record ControlledResult(string Test, int Executions, long Steps)
     public string? Untried { get; init; }
 
     /// <inheritdoc cref="Testing.SimulationResult.Incomplete"/>
-    public string? FaultGap { get; init; }
+    public string? Gap { get; init; }
+
+    /// <summary>The failure of a test that checked nothing; null if it checked something, or had no time to.</summary>
+    public string? Unchecked => Gap is null || IsRed || (Untried is not null && Executions < MinExecutionsForGap)
+        ? null
+        : Engine.FaultTally.Unchecked(Gap);
+
+    /// <summary>Whether a test that could not be searched has run once without the simulation.</summary>
+    public bool HasRunNormally { get; init; }
+
+    /// <summary>The failure of that run; null for none.</summary>
+    public string? NormalFailure { get; init; }
 
     /// <inheritdoc cref="Engine.FaultTally.Advice"/>
     public IReadOnlyList<string> Advice { get; init; } = [];
-
-    /// <inheritdoc cref="Engine.SituationTally.Shortfall"/>
-    public string? Shortfall { get; init; }
 
     /// <summary>What the test did that the search does not control, such as watching files.</summary>
     public IReadOnlyList<string> Uncontrolled { get; init; } = [];

@@ -2,6 +2,7 @@ using System.Reflection;
 using Vigil.Sim.Control;
 using Vigil.Sim.Engine;
 using Vigil.Sim.Framework;
+using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.RaceFinder;
@@ -22,6 +23,9 @@ internal sealed class ControlledTests
     /// The time for a second search with fresh static fields, which is slow, if the first had no limit.
     /// </summary>
     private static readonly TimeSpan MaxRestartTime = TimeSpan.FromSeconds(30);
+
+    /// <summary>The time for the only run of a test that can't be searched.</summary>
+    private static readonly TimeSpan MaxUnsearchedTime = TimeSpan.FromMinutes(9);
 
     private readonly IReadOnlyList<string> _knownRaces;
     private readonly Worker _worker;
@@ -107,11 +111,56 @@ internal sealed class ControlledTests
     /// <param name="onProgress">Called at intervals; null for no callback.</param>
     /// <param name="stop">Cancels the operation.</param>
     /// <exception cref="ControlledTestException">The process of the test ended without a result.</exception>
-    public Task<ControlledResult> SearchAsync(
+    public async Task<ControlledResult> SearchAsync(
         string name,
         ScheduleOptions options,
         Action<WorkerProgress>? onProgress = null,
-        CancellationToken stop = default) => SearchAsync(RequestFor(name, options), onProgress, stop);
+        CancellationToken stop = default)
+    {
+        if (!options.Escalates || !options.AddsSearch)
+        {
+            return await SearchAsync(RequestFor(name, options), onProgress, stop);
+        }
+
+        options = options with { TimeLeft = options.TimeLeft / 2 };
+        var added = await SearchAsync(RequestFor(name, options with { Escalates = false }), onProgress, stop);
+        if (added.IsRed || added.NotSearched is not null)
+        {
+            return added;
+        }
+
+        var plain = options with { Strategy = Strategy.Random, SwitchesAtLocks = false, FindsRaces = false };
+        var result = await SearchAsync(RequestFor(name, plain), onProgress, stop);
+        var before = added.Explored.Split("; not explored")[0];
+        return result with { Explored = $"{result.Explored}; another {added.Counted} {before}" };
+    }
+
+    /// <summary>Runs a test that could not be searched once, on real threads and in real time.</summary>
+    /// <param name="result">The result of the test's search. Any other result is returned unchanged.</param>
+    /// <param name="stop">Cancels the operation.</param>
+    /// <exception cref="ControlledTestException">The process of the test ended without a result.</exception>
+    public async Task<ControlledResult> RunUnsearchedAsync(ControlledResult result, CancellationToken stop)
+    {
+        if (result is not { NotSearched: { } why, HasRunNormally: false } || TestFrameworks.IsSkip(why))
+        {
+            return result;
+        }
+
+        var request = new WorkerRequest(AssemblyPath) { Test = result.Test, Settings = Settings };
+        var run = await _worker.RunAsync(
+            request with { Omission = Omission.Scheduler, PlainTime = MaxUnsearchedTime }, onProgress: null, stop);
+        return run switch
+        {
+            { NotSearched: { } skip } when TestFrameworks.IsSkip(skip) => result with { NotSearched = skip },
+            { FirstFailure: { } failure } => result with { HasRunNormally = true, NormalFailure = failure },
+            { Executions: > 0 } => result with { HasRunNormally = true },
+            _ => result with
+            {
+                Gap = $"it can be neither searched nor run once by the race finder. {why} "
+                    + "Change the test, or run it without the race finder",
+            },
+        };
+    }
 
     /// <summary>
     /// Runs a test under all schedules until one fails, leaving out those that are equivalent to another one. Threads
@@ -128,7 +177,8 @@ internal sealed class ControlledTests
         ScheduleOptions options,
         Action<WorkerProgress>? onProgress = null,
         CancellationToken stop = default) => SearchAsync(
-            RequestFor(name, options with { FindsRaces = true }) with { ExhaustiveMode = ExhaustiveMode.Classes },
+            RequestFor(name, options with { FindsRaces = true, Escalates = false })
+                with { ExhaustiveMode = ExhaustiveMode.Classes },
             onProgress,
             stop);
 
@@ -138,7 +188,8 @@ internal sealed class ControlledTests
     /// <param name="maxExecutions">The maximum number of executions.</param>
     internal async Task<AllSchedules> CountAsync(string name, bool reduces, int maxExecutions)
     {
-        var request = RequestFor(name, new ScheduleOptions { Executions = maxExecutions, FindsRaces = true }) with
+        var options = new ScheduleOptions { Executions = maxExecutions, FindsRaces = true, Escalates = false };
+        var request = RequestFor(name, options) with
         {
             ExhaustiveMode = reduces ? ExhaustiveMode.ClassesToTheEnd : ExhaustiveMode.AllToTheEnd,
         };
@@ -183,6 +234,23 @@ internal sealed class ControlledTests
             + "The test stops at your breakpoints, and at the step that causes the failure.");
     }
 
+    /// <summary>Runs the default search for a test whose schedule passes, since a wrong fix only moves a race.</summary>
+    /// <remarks>The search also has the faults, the switches and the packages of the schedule.</remarks>
+    internal Task<ControlledResult> SearchAgainAsync(
+        TestPlace place, SimulationSchedule schedule, CancellationToken stop)
+    {
+        var recorded = new ExecutionPlan().For(schedule.Choices);
+        var settings = Settings ?? (File.Exists(place.Settings) ? place.Settings : null);
+        var options = new ScheduleOptions
+        {
+            Faults = recorded.Faults,
+            FindsRaces = recorded.Fields,
+            ResetsStatics = place.ResetsStatics,
+        };
+        return new ControlledTests(AssemblyPath, settings, _worker, Tests) { RacesIn = place.RacesIn }
+            .SearchAsync(place.Name, options, onProgress: null, stop);
+    }
+
     private WorkerRequest RequestFor(string name, SimulationSchedule schedule) => new(AssemblyPath)
     {
         Test = name,
@@ -207,7 +275,7 @@ internal sealed class ControlledTests
                 + "OnMachines.");
         }
 
-        var escalates = options.Escalates && !options.OverridesDefaults;
+        var escalates = options.Escalates;
         var time = options.Time ?? (escalates && options.GivenExecutions is null ? ScheduleOptions.TimeDefault : null);
         return new WorkerRequest(AssemblyPath)
         {
@@ -258,7 +326,13 @@ internal sealed class ControlledTests
             : (await _worker.RunAsync(RequestFor(request.Test, SimulationSchedule.Read(schedule)), null, stop)).Failure;
         return first is not null
             ? result with { Failure = new ControlledFailure(first, Doubt: null), Seeds = null }
-            : result with { Failure = null, Races = [], NotSearched = char.ToUpperInvariant(doubt[0]) + doubt[1..] };
+            : result with
+            {
+                Failure = null,
+                Races = [],
+                Gap = null,
+                NotSearched = char.ToUpperInvariant(doubt[0]) + doubt[1..],
+            };
     }
 
     /// <summary>
@@ -306,9 +380,8 @@ internal sealed class ControlledTests
             NotSearched = answer.NotSearched,
             Explored = answer.Explored,
             Untried = answer.Untried,
-            FaultGap = answer.FaultGap,
+            Gap = answer.NotSearched is null ? answer.Gap : null,
             Advice = answer.Advice,
-            Shortfall = answer.Shortfall,
             Uncontrolled = answer.Uncontrolled,
             Races = answer.Races,
             Warnings = answer.Warnings,
@@ -330,7 +403,8 @@ internal sealed class ControlledTests
             : null;
         if (diagnosis is { IsLimit: true })
         {
-            return (result with { NotSearched = diagnosis.Text, Races = [] }, answer, null);
+            result = result with { NotSearched = diagnosis.Text, HasRunNormally = true, Races = [], Gap = null };
+            return (result, answer, null);
         }
 
         var replay = RequestFor(request.Test, SimulationSchedule.Read(failure.Schedule));

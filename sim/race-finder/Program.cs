@@ -107,7 +107,7 @@ internal static class Program
 
         if (request.Omission == Omission.Scheduler)
         {
-            return PlainRun.Run(load().Find(request.Test));
+            return PlainRun.Run(load().Find(request.Test), request.PlainTime);
         }
 
         ControlledThreads.Install();

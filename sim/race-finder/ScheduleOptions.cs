@@ -38,9 +38,9 @@ public sealed record ScheduleOptions
     /// An escalating search first switches threads only where they wait. It then also preempts threads at locks and at
     /// shared-memory accesses in the test's projects and packages, and it injects short stalls.
     /// <para>
-    /// The search does not escalate if you set <see cref="SwitchesAtLocks"/>, <see cref="FindsRaces"/>, a strategy
-    /// other than <c>Random</c>, or a fault other than <c>Cancel</c> and <c>Dispose</c>. It then does only what those
-    /// options specify.
+    /// <see cref="SwitchesAtLocks"/>, <see cref="FindsRaces"/>, <see cref="Strategy"/> and <see cref="Faults"/> add a
+    /// search that does only what they specify. Each of the two searches has the whole budget. Set this property to
+    /// <see langword="false"/> to run only that search.
     /// </para>
     /// </remarks>
     public bool Escalates { get; init; } = true;
@@ -88,8 +88,8 @@ public sealed record ScheduleOptions
     /// <summary>Whether the test's class has a <see cref="SharesWorkerAttribute"/>.</summary>
     internal bool SharesWorker { get; init; }
 
-    /// <summary>Whether any option says where threads switch, or what fails.</summary>
-    internal bool OverridesDefaults =>
+    /// <summary>Whether any option asks for a search of its own, which precedes the escalating search.</summary>
+    internal bool AddsSearch =>
         Strategy != Strategy.Random || SwitchesAtLocks || FindsRaces
         || (Faults & ~(Faults.Cancel | Faults.Dispose)) != Faults.None;
 }

@@ -7,10 +7,13 @@ using Vigil.Sim.Testing;
 namespace Vigil.Sim.RaceFinder;
 
 /// <summary>The end of a search that found no failure.</summary>
-/// <param name="IsSearched">False when the test could not be searched, and counts as skipped.</param>
+/// <param name="IsSearched">False when the test could not be searched.</param>
 /// <param name="Text">What was explored, or why nothing was.</param>
 internal sealed record TestOutcome(bool IsSearched, string Text)
 {
+    /// <summary>Whether the test was neither searched nor run, as when it skips itself.</summary>
+    public bool IsSkipped { get; init; } = !IsSearched;
+
     /// <summary>The code that ran beside another thread, for each search that measured it.</summary>
     public IReadOnlyList<ThreadCoverage> Coverage { get; init; } = [];
 }
@@ -34,6 +37,9 @@ internal sealed record TestSearch(ScheduleOptions Options)
     /// <summary>The settings from the environment, and the commands that select a test.</summary>
     public TestSettings Settings { get; init; } = TestSettings.OfProcess();
 
+    /// <summary>Whether a test that can't be searched runs once, because its caller doesn't run it.</summary>
+    public bool RunsUnsearched { get; init; }
+
     /// <summary>
     /// Searches a method that has the attribute <c>[Simulated]</c> of any framework: a test, or each row of a theory.
     /// It is searched once, however often it is asked for.
@@ -42,10 +48,11 @@ internal sealed record TestSearch(ScheduleOptions Options)
     /// <param name="method">The name of the method.</param>
     /// <param name="stop">Cancels the search.</param>
     /// <param name="treeNode">See <see cref="TestSettings.TreeNode"/>.</param>
+    /// <param name="runsUnsearched">See <see cref="RunsUnsearched"/>.</param>
     /// <exception cref="ControlledTestFailedException">The test failed.</exception>
     /// <exception cref="ControlledTestException">The test can't be run.</exception>
     public static Task<TestOutcome> RunMarkedAsync(
-        Type type, string method, CancellationToken stop, string? treeNode = null)
+        Type type, string method, CancellationToken stop, string? treeNode = null, bool runsUnsearched = false)
     {
         if (IsRunning)
         {
@@ -56,7 +63,11 @@ internal sealed record TestSearch(ScheduleOptions Options)
 
         var sharesWorker = type.IsDefined(typeof(SharesWorkerAttribute), inherit: false);
         var search = new TestSearch(OptionsOf(type, method) with { SharesWorker = sharesWorker });
-        search = search with { Settings = search.Settings with { TreeNode = treeNode } };
+        search = search with
+        {
+            Settings = search.Settings with { TreeNode = treeNode },
+            RunsUnsearched = runsUnsearched,
+        };
         return Marked.GetOrAdd((type, method), new Lazy<Task<TestOutcome>>(() => search.RunAsync(type, method, stop)))
             .Value;
     }
@@ -113,9 +124,10 @@ internal sealed record TestSearch(ScheduleOptions Options)
         return outcomes.Count == 0
             ? new TestOutcome(false, $"{fullName} is not searched: it is explicit, generic, or has no data.")
             : new TestOutcome(
-                outcomes.Exists(static one => one.IsSearched),
+                outcomes.TrueForAll(static one => one.IsSearched),
                 string.Join('\n', outcomes.Select(static one => one.Text)))
             {
+                IsSkipped = outcomes.TrueForAll(static one => one.IsSkipped),
                 Coverage = [.. outcomes.SelectMany(static one => one.Coverage)],
             };
     }
@@ -130,16 +142,17 @@ internal sealed record TestSearch(ScheduleOptions Options)
 
     private async Task<TestOutcome> RunAsync(ControlledTests tests, string name, string label, CancellationToken stop)
     {
-        if (Settings.Load(label) is { } recorded)
+        // A wrong fix only moves a race, so a schedule that passes is followed by the search.
+        if (Settings.Load(label) is { } recorded
+            && await tests.ReplayAsync(name, recorded, ranksCauses: false, onDebuggee: null, stop) is { } again)
         {
-            return await tests.ReplayAsync(name, recorded, ranksCauses: false, onDebuggee: null, stop) is { } again
-                ? throw new ControlledTestFailedException(again.Text, again.StackTrace)
-                : new TestOutcome(true, $"{label} passes with this schedule.");
+            throw new ControlledTestFailedException(again.Text, again.StackTrace);
         }
 
         var options = Options with { Seed = Settings.ReadSeed() ?? Options.Seed };
         options = Settings.ReadExecutions() is { } count ? options with { Executions = count, Time = null } : options;
         var result = await tests.SearchAsync(name, options, SaveUnshrunk, stop);
+        result = RunsUnsearched ? await tests.RunUnsearchedAsync(result, stop) : result;
         var remarks = string.Concat((result with { Advice = [] }).Remarks.Select(static remark => $"\n{remark}"));
         if (result.Failure is { Found: var found } failure)
         {
@@ -153,25 +166,34 @@ internal sealed record TestSearch(ScheduleOptions Options)
         }
 
         Settings.DeleteUnshrunk(label);
-        if (result is { Shortfall: { } shortfall, NotSearched: null, IsRed: false })
+        if ((result.NormalFailure is null ? result.Unchecked : result.Unsearched) is { } message)
         {
-            throw new ControlledTestFailedException(shortfall);
+            throw new ControlledTestFailedException(message);
+        }
+
+        if (result is { NotSearched: { } why, IsRed: false })
+        {
+            if (!TestFrameworks.IsSkip(why))
+            {
+                Settings.Warn(label, [$"the test ran only once, because it can't be searched. {why}"]);
+            }
+
+            return new TestOutcome(false, $"{label} is not searched. {result.Unsearched}{remarks}")
+            {
+                IsSkipped = !result.HasRunNormally,
+            };
         }
 
         var counts = result.Counted;
         return result.IsRed ? throw new ControlledTestFailedException(
                 $"The test itself passed in {counts}.{remarks}\n{FailureSections.BySeed(PasteSeed(result.Seeds))}")
-            : result.NotSearched is { } why ? new TestOutcome(false, $"{label} is not searched. {why}{remarks}")
             : new TestOutcome(true, $"{label}: {counts}; {result.Explored}{remarks}{Warn()}")
             {
                 Coverage = result.Coverage is { } coverage ? [coverage] : [],
             };
 
-        string Warn()
-        {
-            var untried = result.Untried is null ? null : $"{result.Untried}; increase Seconds";
-            return Settings.Warn(label, result.FaultGap ?? untried, result.Advice);
-        }
+        string Warn() => Settings.Warn(
+            label, result.Untried is { } untried ? [$"{untried}; increase Seconds", .. result.Advice] : result.Advice);
 
         void SaveUnshrunk(WorkerProgress progress)
         {

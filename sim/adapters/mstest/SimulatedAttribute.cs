@@ -11,7 +11,7 @@ namespace Vigil.Simulation.MSTest;
 /// in virtual time. The race finder controls its tasks, threads, locks, timers, clocks and sockets.
 /// <para>
 /// A failure includes the trace and a schedule file that replays it. If the race finder does not support the test, the
-/// test is skipped, and the result gives the reason.
+/// test runs once normally, and the result gives the reason.
 /// </para>
 /// </remarks>
 /// <param name="callerFilePath">The source file of the test. The compiler supplies this value.</param>
@@ -68,9 +68,10 @@ public sealed class SimulatedAttribute(
         var result = new TestResult();
         try
         {
-            var outcome = await TestSearch.RunMarkedAsync(type, testMethod.MethodInfo.Name, CancellationToken.None);
-            result.Outcome = outcome.IsSearched ? UnitTestOutcome.Passed : UnitTestOutcome.Inconclusive;
-            result.TestFailureException = outcome.IsSearched ? null : new AssertInconclusiveException(outcome.Text);
+            var outcome = await TestSearch.RunMarkedAsync(
+                type, testMethod.MethodInfo.Name, CancellationToken.None, runsUnsearched: true);
+            result.Outcome = outcome.IsSkipped ? UnitTestOutcome.Inconclusive : UnitTestOutcome.Passed;
+            result.TestFailureException = outcome.IsSkipped ? new AssertInconclusiveException(outcome.Text) : null;
             result.LogOutput = outcome.Text;
         }
         catch (ControlledTestFailedException failure)

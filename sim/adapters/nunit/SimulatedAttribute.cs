@@ -15,7 +15,7 @@ namespace Vigil.Simulation.NUnit;
 /// in virtual time. The race finder controls its tasks, threads, locks, timers, clocks and sockets.
 /// <para>
 /// A failure includes the trace and a schedule file that replays it. If the race finder does not support the test, the
-/// test is skipped, and the result gives the reason.
+/// test runs once normally, and the result gives the reason.
 /// </para>
 /// <para>
 /// If you apply this attribute to an assembly, each test runs normally and also runs under the race finder.
@@ -92,10 +92,11 @@ public sealed class SimulatedAttribute
         public override TestResult Execute(TestExecutionContext context)
         {
             var type = Test.TypeInfo?.Type ?? throw new InvalidOperationException("The test method has no class.");
-            var outcome = TestSearch.RunMarkedAsync(type, Test.MethodName ?? "", CancellationToken.None)
+            var outcome = TestSearch
+                .RunMarkedAsync(type, Test.MethodName ?? "", CancellationToken.None, runsUnsearched: true)
                 .GetAwaiter().GetResult();
             context.CurrentResult.SetResult(
-                outcome.IsSearched ? ResultState.Success : ResultState.Ignored, outcome.Text);
+                outcome.IsSkipped ? ResultState.Ignored : ResultState.Success, outcome.Text);
             return context.CurrentResult;
         }
     }

@@ -1,5 +1,4 @@
 using TUnit.Core;
-using TUnit.Core.Exceptions;
 using TUnit.Core.Interfaces;
 using Vigil.Sim.Control;
 using Vigil.Sim.RaceFinder;
@@ -13,7 +12,7 @@ namespace Vigil.Simulation.TUnit;
 /// in virtual time. The race finder controls its tasks, threads, locks, timers, clocks and sockets.
 /// <para>
 /// A failure includes the trace and a schedule file that replays it. If the race finder does not support the test, the
-/// test is skipped, and the result gives the reason.
+/// test runs once normally, and the result gives the reason.
 /// </para>
 /// <para>
 /// If you apply this attribute to an assembly, each test runs normally and also runs under the race finder.
@@ -68,13 +67,10 @@ public sealed class SimulatedAttribute : Attribute, ITestRegisteredEventReceiver
             test.MethodName,
             context.Execution.CancellationToken,
             treeNode: $"/*/*/{test.ClassType.Name}/{test.MethodName}");
-        if (!test.ClassType.GetMember(test.MethodName).Any(static one => IsDefined(one, typeof(SimulatedAttribute))))
+        if (!outcome.IsSearched
+            || !test.ClassType.GetMember(test.MethodName).Any(static one => IsDefined(one, typeof(SimulatedAttribute))))
         {
             await action();
-        }
-        else if (!outcome.IsSearched)
-        {
-            throw new SkipTestException(outcome.Text);
         }
 
         context.Output.WriteLine(outcome.Text);

@@ -34,7 +34,10 @@ internal sealed class SimulatedTestCase : XunitTestCase
         var search = SkipReason is { Length: > 0 }
             ? Task.FromResult(new TestOutcome(IsSearched: false, SkipReason))
             : TestSearch.RunMarkedAsync(
-                TestMethod.TestClass.Class.ToRuntimeType(), TestMethod.Method.Name, cancellationTokenSource.Token);
+                TestMethod.TestClass.Class.ToRuntimeType(),
+                TestMethod.Method.Name,
+                cancellationTokenSource.Token,
+                runsUnsearched: IsMarked(TestMethod));
         await Task.WhenAny(search);
         var ended = new EndedSearch(search, TimeProvider.System.GetElapsedTime(begin));
         return await new CaseRunner(this, ended, messageBus, aggregator, cancellationTokenSource).RunAsync();
@@ -54,7 +57,7 @@ internal sealed class SimulatedTestCase : XunitTestCase
     private sealed record EndedSearch(Task<TestOutcome> Outcome, TimeSpan Took)
     {
         public string? SkipReason =>
-            Outcome is { IsCompletedSuccessfully: true, Result: { IsSearched: false, Text: var why } } ? why : null;
+            Outcome is { IsCompletedSuccessfully: true, Result: { IsSkipped: true, Text: var why } } ? why : null;
     }
 
     private sealed class CaseRunner(

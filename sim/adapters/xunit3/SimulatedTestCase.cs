@@ -66,8 +66,9 @@ internal sealed class SimulatedTestCase : XunitTestCase
     {
         var type = test.Method.ReflectedType ?? throw new InvalidOperationException("The test method has no class.");
         var context = TestContext.Current;
-        var outcome = await TestSearch.RunMarkedAsync(type, test.Method.Name, context.CancellationToken);
-        if (!outcome.IsSearched)
+        var outcome =
+            await TestSearch.RunMarkedAsync(type, test.Method.Name, context.CancellationToken, runsUnsearched: true);
+        if (outcome.IsSkipped)
         {
             throw new InvalidOperationException(DynamicSkipToken.Value + outcome.Text);
         }

@@ -12,7 +12,7 @@ internal static partial class Annotations
     {
         var level = verdict.Outcome switch
         {
-            Outcome.Broken or Outcome.Race or Outcome.Unfinished => "error",
+            Outcome.Broken or Outcome.Race or Outcome.Unchecked or Outcome.Unfinished => "error",
             Outcome.NotSearched or Outcome.Incomplete => "warning",
             _ => null,
         };

@@ -103,8 +103,20 @@ internal static class RecordedTest
             return then(failure);
         }
 
-        Console.WriteLine($"gone      {schedule.Test} passes with this schedule.");
-        return ExitCodes.Held;
+        Console.Error.WriteLine($"{schedule.Test} passes with this schedule. Searching the test again …");
+        var result = await tests.SearchAgainAsync(place, schedule, stop);
+        if (result.Failure is { } other)
+        {
+            var saved = TestVerdict.SaveSchedule(place.Name, other.Schedule);
+            Console.WriteLine($"not gone  {schedule.Test} fails with another schedule, which is saved in {saved}");
+            return then(other.Found);
+        }
+
+        var verdict = TestVerdict.Of(result with { Untried = null }, TimeSpan.Zero);
+        Console.WriteLine(verdict.Outcome == Outcome.Passed
+            ? $"gone      {schedule.Test} passes with this schedule, and in a new search of {result.Counted}."
+            : $"unknown   {schedule.Test} passes with this schedule, but a new search doesn't: {verdict.Message}");
+        return verdict.Outcome == Outcome.Passed ? ExitCodes.Held : ExitCodes.Broken;
     }
 
     /// <summary>Prints a failure.</summary>

@@ -56,19 +56,18 @@ internal static class RunTests
     {
         Description = "Switch threads only where they wait. By default, the search escalates: it also preempts threads "
             + "at locks and at shared-memory accesses in your code and in packages, and it injects short stalls. "
-            + "--locks, --races, --races-in, a strategy other than Random, and faults other than cancel and dispose "
-            + "also turn escalation off.",
+            + "With --locks, --races, --races-in, --strategy or --faults, run only the search that they add.",
     };
 
     public static readonly Option<bool> Locks = new("--locks")
     {
-        Description = "Switch threads only where they wait and before they enter a free lock.",
+        Description = "Add a search that switches threads where they wait and before they enter any free lock.",
     };
 
     public static readonly Option<bool> Races = new("--races")
     {
-        Description = "Also switch threads at locks and at every field access in your own projects. Any data race "
-            + "fails the test.",
+        Description = "Add a search that switches threads at locks and at every field access in your own projects. Any "
+            + "data race in that search fails the test.",
     };
 
     public static readonly Option<string[]> RacesIn = new("--races-in")

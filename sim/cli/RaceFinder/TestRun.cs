@@ -68,7 +68,8 @@ internal sealed class TestRun(ParseResult parsed, ScheduleOptions options)
             var verdicts = await TestQueue.RunAsync(
                 InOrder(names),
                 Workers,
-                (name, onProgress) => SearchAsync(tests, name, onProgress, stop),
+                async (name, onProgress) =>
+                    await tests.RunUnsearchedAsync(await SearchAsync(tests, name, onProgress, stop), stop),
                 verdict => format(Baseline.Apply(verdict)),
                 new TestSeeds(tests, options),
                 stop);

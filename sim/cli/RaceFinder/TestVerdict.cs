@@ -29,6 +29,9 @@ internal enum Outcome
 
     /// <summary>The test failed, and is in the baseline.</summary>
     Known,
+
+    /// <summary>No execution failed, because the test checked too little.</summary>
+    Unchecked,
 }
 
 /// <summary>The search of a test as it is reported.</summary>
@@ -49,22 +52,24 @@ internal sealed record TestVerdict(ControlledResult Result, Outcome Outcome, Tim
     /// <summary>The command that brings its failure or its races back from the seed; null for none.</summary>
     public string? BySeed { get; init; }
 
-    /// <summary>Whether the test failed or has a data race.</summary>
-    public bool IsRed => Outcome is Outcome.Broken or Outcome.Race;
+    /// <summary>Whether the test failed, has a data race, or checked too little.</summary>
+    public bool IsRed => Outcome is Outcome.Broken or Outcome.Race or Outcome.Unchecked;
 
     /// <summary>Creates the verdict of a result, and saves its failure in the folder <c>failures</c>.</summary>
     public static TestVerdict Of(ControlledResult result, TimeSpan took)
     {
-        var outcome = result.NotSearched is not null ? Outcome.NotSearched
+        var outcome = result.NormalFailure is not null ? Outcome.Broken
+            : result.Unchecked is not null ? Outcome.Unchecked
+            : result.NotSearched is not null ? Outcome.NotSearched
             : result.Failure is { Found.IsRace: false } ? Outcome.Broken
             : result.IsRed ? Outcome.Race
-            : (result.Untried ?? result.FaultGap) is not null ? Outcome.Incomplete
+            : result.Untried is not null ? Outcome.Incomplete
             : Outcome.Passed;
         return new TestVerdict(result, outcome, took)
         {
-            Message = result.NotSearched ?? result.Failure?.Message
+            Message = result.Unchecked ?? result.Unsearched ?? result.Failure?.Message
                 ?? result.Races.Select(static race => $"data race: {race}").FirstOrDefault()
-                ?? (result.Untried is { } untried ? $"{untried}; raise --seconds or --total-seconds" : result.FaultGap),
+                ?? (result.Untried is { } untried ? $"{untried}; raise --seconds or --total-seconds" : null),
             Files = result.Failure is { } failure ? Save(failure, result.Test) : null,
         };
     }

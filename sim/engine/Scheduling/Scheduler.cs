@@ -56,6 +56,9 @@ internal sealed class Scheduler(ChoiceStream choices)
     /// </summary>
     public int StepsAtOneTimeMax { get; set; } = int.MaxValue;
 
+    /// <summary>Called before a process is killed; null for no callback.</summary>
+    public Action? OnKilling { get; set; }
+
     /// <summary>True when the run ended because time stood still for too many steps.</summary>
     public bool IsTimeStuck => StepsAtOneTime >= StepsAtOneTimeMax;
 

@@ -176,6 +176,7 @@ internal sealed class SimProcess : ISpawner, IEntropy
     /// <summary>Kills the process: none of its steps and timers run any more.</summary>
     public void Kill()
     {
+        _scheduler.OnKilling?.Invoke();
         _scheduler.Touch(Resource, writes: true);
         IsAlive = false;
         _running.Clear();

@@ -6,6 +6,8 @@ internal static class TestFrameworks
     /// <summary>The names of the frameworks, for messages.</summary>
     public const string Names = "xunit, NUnit, MSTest or TUnit";
 
+    private const string SkipPrefix = "The test skips itself: ";
+
     /// <summary>The beginnings of the names of the assemblies that run tests and check their results.</summary>
     private static readonly string[] Assemblies =
     [
@@ -18,7 +20,10 @@ internal static class TestFrameworks
         Array.Exists(Assemblies, one => assembly.StartsWith(one, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>The error for a test that says that it does not apply.</summary>
-    public static UncontrolledException Skips(string reason) => new($"The test skips itself: {reason}");
+    public static UncontrolledException Skips(string reason) => new(SkipPrefix + reason);
+
+    /// <summary>Whether a message is that of <see cref="Skips"/>.</summary>
+    public static bool IsSkip(string message) => message.StartsWith(SkipPrefix, StringComparison.Ordinal);
 
     /// <summary>The error for something that only the runner of a test's framework can provide.</summary>
     public static UncontrolledException Needs(string what) =>

@@ -79,13 +79,13 @@ public enum FaultPatterns
 /// <summary>Represents which faults <see cref="SimWorld.Disturb"/> injects, how often, and for how long.</summary>
 public sealed record DisturbanceOptions
 {
-    /// <summary>Gets the kinds of faults to inject. The default is the network faults and pauses.</summary>
+    /// <summary>Gets the kinds of faults to inject.</summary>
+    /// <remarks>The default is the network faults, pauses, restarts and power cuts.</remarks>
     public Disturbances Kinds { get; init; } = Disturbances.Reset | Disturbances.Partition | Disturbances.HalfOpen
-        | Disturbances.SlowLink | Disturbances.Pause;
+        | Disturbances.SlowLink | Disturbances.Pause | Disturbances.Restart | Disturbances.PowerCut;
 
-    /// <summary>Gets the stronger forms of the faults to enable. The default is none.</summary>
-    /// <remarks><see cref="FaultPatterns.All"/> is recommended for new tests.</remarks>
-    public FaultPatterns Patterns { get; init; }
+    /// <summary>Gets the stronger forms of the faults to enable. The default is all patterns.</summary>
+    public FaultPatterns Patterns { get; init; } = FaultPatterns.All;
 
     /// <summary>
     /// Gets the names of the machines that faults can affect. The default, an empty list, means all machines that are

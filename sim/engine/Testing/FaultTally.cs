@@ -18,16 +18,13 @@ internal sealed record FaultTally
     /// <summary>The faults of each call of <see cref="SimWorld.Disturb"/>, by the call's description.</summary>
     public MarkCounts Disturbances { get; } = new();
 
-    /// <summary>The patterns that were off although they apply to the kinds of a disturbance.</summary>
-    public MarkCounts UnusedPatterns { get; } = new();
-
     /// <summary>For each machine name that a fault has used, how often such a machine was started.</summary>
     public MarkCounts Names { get; } = new();
 
     /// <summary>What the test must do in some execution. A mark's name is the advice if it never does.</summary>
     public MarkCounts Expected { get; } = new();
 
-    /// <summary>Advice about the checks and faults that were off.</summary>
+    /// <summary>What a pass leaves open, such as a slow recovery.</summary>
     public MarkCounts Advice { get; } = new();
 
     /// <summary>What a check has left out, each with the reason.</summary>
@@ -43,8 +40,11 @@ internal sealed record FaultTally
     public string? Gap => Names.Missing.ToList() is [_, ..] unknown
         ? $"no machine is named {string.Join(" or ", unknown.Select(static name => $"\"{name}\""))}; correct the name"
         : Disturbances.Missing.FirstOrDefault() is { } idle
-        ? $"{idle} never injected a fault; await it, and give network faults two machines or FaultPatterns.TestLinks"
+        ? $"{idle} never injected a fault; await it while a machine runs, and give network faults two ends"
         : Expected.Missing.FirstOrDefault() ?? Situations.Shortfall;
+
+    /// <summary>The failure message of a test that has a <see cref="Gap"/>.</summary>
+    public static string Unchecked(string gap) => $"The test checked too little: {gap.TrimEnd('.')}.";
 
     /// <summary>Adds the counts of another execution.</summary>
     public void Add(FaultTally other)
@@ -52,7 +52,6 @@ internal sealed record FaultTally
         Injected.Add(other.Injected);
         Restarts.Add(other.Restarts);
         Disturbances.Add(other.Disturbances);
-        UnusedPatterns.Add(other.UnusedPatterns);
         Names.Add(other.Names);
         Expected.Add(other.Expected);
         Advice.Add(other.Advice);
@@ -81,11 +80,6 @@ internal sealed record FaultTally
         if (Restarts.All.Count > 0)
         {
             yield return $"restarts by policy: {Join(Restarts, "{0} ({1:n0})")}";
-        }
-
-        if (UnusedPatterns.All.Count > 0)
-        {
-            yield return $"FaultPatterns that are off: {Join(UnusedPatterns, "{0}")}";
         }
     }
 

@@ -143,9 +143,9 @@ internal sealed class SearchTally(SimulationOptions options, Func<SimWorld, Task
             return report with { Broken = escape };
         }
 
-        // The task may have become unreachable only because the execution ended. Run the execution again and collect
+        // The task may have become unreachable only because its process ended. Run the execution again and collect
         // while its objects are still alive: a task that is unreachable even then could not have been awaited.
-        return report.Findings.UnobservedException is null
+        return !report.Findings.SuspectsUnobserved
             ? report
             : TestExecution.Run(
                 test,

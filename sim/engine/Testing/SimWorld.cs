@@ -234,9 +234,7 @@ public sealed class SimWorld
     }
 
     /// <summary>Starts injecting faults. The search chooses their kind, time, target and duration.</summary>
-    /// <param name="options">
-    /// The faults to inject, or <see langword="null"/> for the defaults, which are network faults and pauses.
-    /// </param>
+    /// <param name="options">The faults to inject, or <see langword="null"/> for the defaults.</param>
     /// <returns>A task that completes when the last fault has ended.</returns>
     public Task Disturb(DisturbanceOptions? options = null)
     {

@@ -58,8 +58,8 @@ public static class Simulation
     /// The exception message contains the trace, the seed, and the command that reproduces the failure. The schedule
     /// file and an HTML report of the failure are saved in the folder <c>failures</c> next to the test's binaries.
     /// <para>
-    /// If the environment variable VIGIL_TEST_SCHEDULE names such a schedule file, the test replays the file instead of
-    /// searching. A schedule of another test is ignored. VIGIL_TEST_SEED sets the first seed of the search.
+    /// If the environment variable VIGIL_TEST_SCHEDULE names such a schedule file, the test replays the file before it
+    /// searches. A schedule of another test is ignored. VIGIL_TEST_SEED sets the first seed of the search.
     /// VIGIL_TEST_EXECUTIONS sets the number of executions and removes the time limit.
     /// </para>
     /// <para>
@@ -78,7 +78,7 @@ public static class Simulation
     /// <exception cref="SimulationFailedException">The test failed.</exception>
     /// <exception cref="ScheduleFormatException">VIGIL_TEST_SCHEDULE names a file that can't be replayed.</exception>
     /// <exception cref="InvalidOperationException">
-    /// A situation that the test requires occurred in too few executions.
+    /// The test checked nothing, as <see cref="SimulationResult.Incomplete"/> describes.
     /// </exception>
     /// <exception cref="FormatException">VIGIL_TEST_SEED or VIGIL_TEST_EXECUTIONS is invalid.</exception>
     /// <example><c>[Fact] public void Nobody_waits_for_ever() => Simulation.Check(RunAsync);</c></example>
@@ -113,12 +113,11 @@ public static class Simulation
         test = AssertionScope.Isolate(test);
         var hasUnseededInput = PropertyContext.IsCalledByFsCheck(name);
         SimulationResult? result = null;
-        SimulationFailure? found;
-        if (settings.Load(name) is { } recorded)
-        {
-            found = Replay(recorded, test).Failure;
-        }
-        else
+        var recorded = settings.Load(name);
+        var found = recorded is null ? null : Replay(recorded, test).Failure;
+
+        // A wrong fix can pass with the schedule, so the search follows.
+        if (found is null)
         {
             options = options with { Seed = settings.ReadSeed() ?? options.Seed };
             if (settings.ReadExecutions() is { } count)
@@ -134,13 +133,11 @@ public static class Simulation
 
         if (found is not { } failure)
         {
-            if (result?.Faults.Situations.Shortfall is { } shortfall)
-            {
-                throw new InvalidOperationException(shortfall);
-            }
-
-            var warnings = result is null ? "" : settings.Warn(name, result.Incomplete, result.Faults.Advice.All.Keys);
-            return result is null ? null : result with { Warnings = warnings };
+            // One input of a property can check nothing, although the other inputs do.
+            var gap = hasUnseededInput ? result?.Faults.Situations.Shortfall : result?.Incomplete;
+            return gap is not null ? throw new InvalidOperationException(FaultTally.Unchecked(gap))
+                : result is null || recorded is not null ? null
+                : result with { Warnings = settings.Warn(name, [.. result.Faults.Advice.All.Keys]) };
         }
 
         failure = (failure with { Schedule = failure.Schedule with { Test = name } }).Then("Reading the test", one =>

@@ -64,11 +64,17 @@ public sealed record SimulationResult(
     /// <exception cref="SimulationFailedException">
     /// The search found a failure. The message contains the full report with the trace.
     /// </exception>
+    /// <exception cref="InvalidOperationException">The search is <see cref="Incomplete"/>.</exception>
     public void ThrowIfFailed()
     {
         if (Failure is not null)
         {
             throw new SimulationFailedException(Failure);
+        }
+
+        if (Incomplete is { } gap)
+        {
+            throw new InvalidOperationException(FaultTally.Unchecked(gap));
         }
     }
 }

@@ -51,8 +51,8 @@ internal sealed class TestExecution
     /// <param name="bounds">The behavior of the network, and the limits on steps.</param>
     /// <param name="trace">Records the trace; null for no recording.</param>
     /// <param name="settles">
-    /// True to run a garbage collection at the end if anything was thrown. It finds tasks whose exceptions can no
-    /// longer be observed, while everything that the execution can still reach is kept alive.
+    /// True to run a garbage collection before each kill and at the end, if anything was thrown. It finds tasks
+    /// whose exceptions can no longer be observed, while everything that the execution can still reach is kept alive.
     /// </param>
     /// <param name="seed">The seed, to report a step that does not end; null for a replay.</param>
     public static TestReport Run(
@@ -66,6 +66,7 @@ internal sealed class TestExecution
         var replay = new DivergenceChooser(chooser);
         var choices = new ChoiceStream(replay);
         var execution = new TestExecution(choices, bounds, trace, Name, replay);
+        execution._scheduler.OnKilling = settles ? execution._findings.BeforeKill : null;
         try
         {
             execution.Run(test, seed);

@@ -86,19 +86,6 @@ internal sealed class WorldFaults
     {
         _world.Tally.Disturbances.Add(_label, 0);
         _world.Mention([.. _options.Machines]);
-        var hasLinkFaults = (_options.Kinds & LinkFaults) != 0;
-        (FaultPatterns Pattern, bool Applies)[] patterns =
-        [
-            (FaultPatterns.Groups, hasLinkFaults),
-            (FaultPatterns.Overlap, _options.FaultsMax > 1),
-            (FaultPatterns.Downtime, (_options.Kinds & Crashes) != 0),
-            (FaultPatterns.TestLinks, hasLinkFaults && !IncludesTest),
-            (FaultPatterns.Splits, true),
-        ];
-        foreach (var (pattern, _) in patterns.Where(one => one.Applies && !Has(one.Pattern)))
-        {
-            _world.Tally.UnusedPatterns.Add($"{pattern}", 1);
-        }
     }
 
     /// <summary>

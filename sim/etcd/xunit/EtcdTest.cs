@@ -135,10 +135,10 @@ internal sealed class EtcdTest
 
     private async Task<string> ContinueOnMachinesAsync(TestSettings settings, string reason, Exception inFastMode)
     {
-        var note = $"the test continued on simulated machines; set OnMachines = true to start there. {reason}";
+        var note = $"the test continued on simulated machines. {reason}";
         try
         {
-            return await CheckOnMachinesAsync(settings with { Advice = [note] });
+            return await CheckOnMachinesAsync(settings);
         }
         catch (ControlledTestFailedException failure)
         {

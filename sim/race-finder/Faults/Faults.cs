@@ -34,14 +34,13 @@ public enum Faults
 
     /// <summary>
     /// Another thread cancels a <c>CancellationTokenSource</c> that the test created. The test is then allowed to end
-    /// with an <c>OperationCanceledException</c>. This fault does not turn off <see cref="ScheduleOptions.Escalates"/>.
+    /// with an <c>OperationCanceledException</c>.
     /// </summary>
     Cancel = 16,
 
     /// <summary>
     /// Another thread disposes an object that the test created. The test is then allowed to end with an
-    /// <c>ObjectDisposedException</c> or to be canceled. This fault does not turn off
-    /// <see cref="ScheduleOptions.Escalates"/>.
+    /// <c>ObjectDisposedException</c> or to be canceled.
     /// </summary>
     Dispose = 32,
 }

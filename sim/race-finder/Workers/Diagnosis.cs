@@ -37,7 +37,8 @@ internal sealed record Diagnosis(bool IsLimit, string Text)
         WorkerAnswer plain;
         try
         {
-            plain = await worker.RunAsync(search with { Omission = Omission.Scheduler }, onProgress: null, stop);
+            var request = search with { Omission = Omission.Scheduler, PlainTime = PlainRun.MaxTime };
+            plain = await worker.RunAsync(request, onProgress: null, stop);
             if (plain.FirstFailure is not null && await NeedsDefaultContextAsync(worker, search, stop))
             {
                 return new Diagnosis(
@@ -58,7 +59,8 @@ internal sealed record Diagnosis(bool IsLimit, string Text)
 
         if (plain.Executions == 0)
         {
-            return new Diagnosis(IsLimit: false, "without the simulation, the test did not end in time");
+            return new Diagnosis(
+                IsLimit: false, plain.NotSearched ?? "without the simulation, the test did not end in time");
         }
 
         var symptom = $"The failure: {failure.Message.Split('\n')[0].TrimEnd()}";

@@ -43,13 +43,10 @@ internal sealed record WorkerAnswer
     public string? Untried { get; init; }
 
     /// <inheritdoc cref="Testing.SimulationResult.Incomplete"/>
-    public string? FaultGap { get; init; }
+    public string? Gap { get; init; }
 
     /// <inheritdoc cref="Engine.FaultTally.Advice"/>
     public IReadOnlyList<string> Advice { get; init; } = [];
-
-    /// <inheritdoc cref="Engine.SituationTally.Shortfall"/>
-    public string? Shortfall { get; init; }
 
     /// <summary>The places that threads shared only in the first execution, as the sites of their choices.</summary>
     public IReadOnlyList<string> FirstUse { get; init; } = [];

@@ -34,6 +34,9 @@ internal sealed record WorkerRequest(string Assembly)
     /// <summary>The part of the simulation to leave out, to diagnose a failure.</summary>
     public Omission Omission { get; init; }
 
+    /// <summary>The time after which a run without the scheduler is abandoned.</summary>
+    public TimeSpan PlainTime { get; init; }
+
     /// <summary>Whether the test is known to start simulated machines.</summary>
     public bool HasMachines { get; init; }
 

@@ -89,8 +89,8 @@ public sealed class UnobservedTests
 
     /// <summary>The machines start in turn, and each discards a task that fails. Some are killed at the end.</summary>
     [Theory]
-    [InlineData(new[] { true }, null)]
-    [InlineData(new[] { true, false }, "shop1")]
+    [InlineData(new[] { true }, "shop0")]
+    [InlineData(new[] { true, false }, "shop0")]
     [InlineData(new[] { false, true }, "shop0")]
     [InlineData(new[] { false, false }, "shop0")]
     public void The_verdict_does_not_depend_on_when_garbage_is_collected(bool[] isKilled, string? reported)

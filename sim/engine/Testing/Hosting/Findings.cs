@@ -30,7 +30,7 @@ internal sealed class Findings(bool tracksExceptions)
     private readonly bool _tracksExceptions = tracksExceptions;
     private readonly Lock _lock = new();
     private readonly Thread _thread = Thread.CurrentThread;
-    private readonly List<(Origin Origin, Broken Broken)> _unobserved = [];
+    private readonly List<(Origin Origin, Broken Broken, bool WasAlive)> _unobserved = [];
     private int _throws;
     private volatile Broken? _escape;
     private volatile string? _woken;
@@ -54,8 +54,8 @@ internal sealed class Findings(bool tracksExceptions)
 
     /// <summary>The first exception of a task that was collected unobserved; null when none is known yet.</summary>
     /// <remarks>
-    /// Read this property after the execution has ended. A task can be collected before or after its process is killed,
-    /// and the result must be the same.
+    /// Read this property after an execution that has called <see cref="BeforeKill"/>. A task that only a kill has made
+    /// unreachable doesn't count, because its process might have awaited it.
     /// </remarks>
     public Broken? UnobservedException
     {
@@ -64,10 +64,22 @@ internal sealed class Findings(bool tracksExceptions)
             lock (_lock)
             {
                 return _unobserved
-                    .Where(static found => found.Origin.Lane.Process.IsAlive)
+                    .Where(static found => found.WasAlive)
                     .OrderBy(static found => found.Origin.Order)
                     .Select(static found => found.Broken)
                     .FirstOrDefault();
+            }
+        }
+    }
+
+    /// <summary>Whether any failed task was collected unobserved, even after the kill of its process.</summary>
+    public bool SuspectsUnobserved
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _unobserved.Count > 0;
             }
         }
     }
@@ -129,6 +141,15 @@ internal sealed class Findings(bool tracksExceptions)
         }
     }
 
+    /// <summary>Finds the failed tasks that nothing can observe, while a process still has its objects.</summary>
+    public void BeforeKill()
+    {
+        if (HasThrown)
+        {
+            Collect();
+        }
+    }
+
     /// <summary>Runs a garbage collection, which finds tasks that can no longer be observed.</summary>
     public static void Collect()
     {
@@ -149,10 +170,8 @@ internal sealed class Findings(bool tracksExceptions)
     {
         foreach (var failure in failed.InnerExceptions)
         {
-            // A killed process can't observe anything, and the task of a gRPC call need not be awaited.
-            if (Origins.TryGetValue(failure, out var origin)
-                && origin.Lane.Process.IsAlive
-                && CodeNames.OfThrow(failure) is { Length: > 0 } where)
+            // The task of a gRPC call need not be awaited.
+            if (Origins.TryGetValue(failure, out var origin) && CodeNames.OfThrow(failure) is { Length: > 0 } where)
             {
                 origin.Findings.Add(origin, failure, where);
             }
@@ -168,7 +187,7 @@ internal sealed class Findings(bool tracksExceptions)
                 + $"{where}, and nothing awaited the failed task.");
         lock (_lock)
         {
-            _unobserved.Add((origin, broken));
+            _unobserved.Add((origin, broken, origin.Lane.Process.IsAlive));
         }
     }
 

@@ -32,9 +32,6 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
     /// <summary>The folder from which <c>dotnet test</c> shows the warnings of passing tests; null for none.</summary>
     public string? WarningFolder { get; init; }
 
-    /// <summary>Advice that the test's caller adds to the warnings of a pass.</summary>
-    public IReadOnlyList<string> Advice { get; init; } = [];
-
     /// <summary>The filter that selects the test if its project is a program, as with TUnit; otherwise null.</summary>
     public string? TreeNode { get; init; }
 
@@ -101,17 +98,14 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
     /// <c>dotnet test</c> hides the output of a passing test, so Vigil.Simulation.targets shows a file as warnings.
     /// </remarks>
     /// <param name="test">The name of the test.</param>
-    /// <param name="gap">Why the test is incomplete; null if it isn't.</param>
-    /// <param name="advice">The checks and faults that were off.</param>
+    /// <param name="advice">What the pass leaves open.</param>
     /// <returns>The warnings for the test's own output, each after a line break.</returns>
-    public string Warn(string test, string? gap, IEnumerable<string> advice)
+    public string Warn(string test, IReadOnlyCollection<string> advice)
     {
-        advice = [.. Advice, .. advice];
-        string[] incomplete = gap is null ? [] : [$"incomplete: {gap}"];
-        string[] warnings = [.. incomplete, .. advice.Select(static text => $"warning: {text}")];
+        string[] warnings = [.. advice.Select(static text => $"warning: {text}")];
         if (warnings.Length > 0 && WarningFolder is not null)
         {
-            var lines = incomplete.Concat(advice).Select(text => $"{test}: {text}".ReplaceLineEndings(" ") + "\n");
+            var lines = advice.Select(text => $"{test}: {text}".ReplaceLineEndings(" ") + "\n");
             try
             {
                 Directory.CreateDirectory(WarningFolder);
