@@ -68,13 +68,13 @@ public sealed record SimulationFailure : IFailure<SimulationFailure>
 
         // The heading has the whole message.
         var lines = Lines.Select((line, index) =>
-            index == Lines.Count - 1 ? ($"{line}".Split('\n')[0].TrimEnd(), true) : ($"{line}", false));
+            index == Lines.Count - 1 ? ($"{line}".Split('\n')[0].TrimEnd(), true) : ($"{line}", line.IsOfSearch));
         return Head([Message], Seed, Schedule.Strategy)
             + Section("input", Schedule.Input?.Text ?? "")
             + Section("unstable", IsDeterministic ? "" : Unstable)
             + Section("note", UnsimulatedCalls is [] ? "" : DescribeUnsimulatedCalls())
             + Section("shrunk", HasUnseededInput ? "" : shrunk)
-            + Trace([.. lines], isDeciding: index => Lines[index].IsOfSearch)
+            + Trace([.. lines])
             + Section("report", PagePath)
             + Section("replay", Again)
             + BySeed(string.Join('\n', Commands.Skip(1)))

@@ -100,6 +100,15 @@ internal sealed class TestExecution
             lines = [.. lines, TraceLine.OfBreak(execution._scheduler.Now, broken.Message)];
         }
 
+        if (broken is not null || trace is not null)
+        {
+            var secrets = Secrets.OfProcess();
+            lines = [.. lines.Select(secrets.Mask)];
+            broken = broken is null
+                ? null
+                : broken with { Key = secrets.Mask(broken.Key), Message = secrets.Mask(broken.Message) };
+        }
+
         return new TestReport(
             broken,
             broken is null ? choices.Made : choices.Made.CopySoFar(),

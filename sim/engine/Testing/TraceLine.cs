@@ -17,10 +17,16 @@ internal sealed record TraceLine(TimeSpan? At, string Who, string What)
     /// <summary>The text when the search lets another thread of the pool continue.</summary>
     public const string Moved = "MOVED to another thread pool thread";
 
+    /// <summary>The beginning of the text when the search starts a task before one that was queued earlier.</summary>
+    public const string Overtakes = "REORDERED a task starts before ";
+
     /// <summary>Whether it tells what the search did to the test, and not what the test did.</summary>
     public bool IsOfSearch =>
         What.StartsWith(Fault, StringComparison.Ordinal) || What.StartsWith(Paused, StringComparison.Ordinal)
-        || What == Moved;
+        || What.StartsWith(Overtakes, StringComparison.Ordinal) || What == Moved;
+
+    /// <summary>Whether it changes nothing, as a successful read. A long trace omits such lines first.</summary>
+    public bool IsRoutine { get; init; }
 
     /// <summary>Its place among all that was recorded.</summary>
     public LogPlace Place { get; init; }

@@ -8,7 +8,7 @@ namespace Vigil.Sim.Etcd;
 
 /// <summary>Rewrites one trace, so that a call to etcd takes one line with its keys and revisions.</summary>
 /// <remarks>
-/// Raft, TCP segments, the script's own calls, and successful lease renewals and probes of watches are omitted.
+/// Raft, TCP segments that arrive, the script's own calls, and successful probes of watches are omitted.
 /// </remarks>
 /// <param name="members">The names of the members.</param>
 internal sealed partial class EtcdTrace(IReadOnlyList<string> members)
@@ -22,6 +22,9 @@ internal sealed partial class EtcdTrace(IReadOnlyList<string> members)
     /// <summary>Fewer similar lines are all kept, because each line may matter.</summary>
     private const int MinSimilarLines = 5;
 
+    /// <summary>A segment that was sent later may just be on its way.</summary>
+    private static readonly TimeSpan MinStall = TimeSpan.FromSeconds(1);
+
     private readonly List<TraceLine> _lines = [];
 
     /// <summary>The labels of the revisions that the line of a client's write already shows.</summary>
@@ -29,6 +32,9 @@ internal sealed partial class EtcdTrace(IReadOnlyList<string> members)
 
     /// <summary>The first key of each watch so far, which Vigil.Client reads periodically.</summary>
     private readonly HashSet<(string Client, ByteString Key)> _watched = [];
+
+    /// <summary>The successful renewals of each client's leases.</summary>
+    private readonly OrderedDictionary<(string Client, long Lease), List<MessageRecord>> _renewals = [];
 
     /// <summary>Returns the rewritten lines, in order.</summary>
     public IReadOnlyList<TraceLine> Rewrite(IReadOnlyList<TraceLine> lines)
@@ -41,22 +47,29 @@ internal sealed partial class EtcdTrace(IReadOnlyList<string> members)
             AddCall(call);
         }
 
+        AddRenewals();
         _lines.AddRange(byKind[false].Where(line => line.Who != StoreHistory.TraceName
             || !_shownRevisions.Contains($"{line.What.Split(':')[0]}: ")));
 
-        // On machines, a refused call has no message but the refusal of its TCP connection.
-        _lines.AddRange(byKind[true]
-            .Where(static line => line.Message?.Record.Words?.StartsWith("refuses", StringComparison.Ordinal) == true));
+        // On machines, only its TCP segments show a call that is refused, or that never reaches a member.
+        var stalledBefore = lines.Max(static line => line.At) - MinStall;
+        _lines.AddRange(byKind[true].Where(line => line.Message?.Record is { Words: { } words } segment
+            && (words.StartsWith("refuses", StringComparison.Ordinal)
+                || (members.Contains(segment.To) && (segment.IsLost || segment.Ended is null)
+                    && segment.Sent.At < stalledBefore && !words.StartsWith("resets", StringComparison.Ordinal)))));
         var merged = CountRepetitions(_lines.OrderBy(static line => line.Place.Order));
         return merged.Count > MaxPlainLines ? OmitSimilar(merged) : merged;
     }
 
     /// <summary>Keeps only the first and the last line of a heartbeat or a burst.</summary>
+    /// <remarks>A write after a fault may be the late write of a former leader, so each fault begins new groups.</remarks>
     private static List<TraceLine> OmitSimilar(List<TraceLine> lines)
     {
         var result = lines.ConvertAll(static line => (TraceLine?)line);
-        var groups = lines.Index().Where(static entry => !entry.Item.IsOfSearch)
-            .GroupBy(static entry => Number().Replace($"{entry.Item.Who} {entry.Item.What}", ""), entry => entry.Index);
+        var faults = lines.Index().Where(static entry => entry.Item.IsOfSearch).Select(entry => entry.Index).ToList();
+        var groups = Enumerable.Range(0, lines.Count).Except(faults).GroupBy(index => (
+            Number().Replace($"{lines[index].Who} {lines[index].What}", ""),
+            lines[index].IsRoutine ? 0 : faults.Count(fault => fault < index)));
         foreach (var similar in groups.Select(Enumerable.ToList).Where(static group => group.Count >= MinSimilarLines))
         {
             var first = lines[similar[0]];
@@ -154,7 +167,14 @@ internal sealed partial class EtcdTrace(IReadOnlyList<string> members)
     private void AddResponse(MessageRecord? request, MessageRecord response, IMessage? content)
     {
         var status = response.Frame.Status;
-        if (content is LeaseKeepAliveResponse { TTL: > 0 } || (content is null && status.StatusCode == StatusCode.OK))
+        if (content is LeaseKeepAliveResponse { TTL: > 0 } renewal)
+        {
+            _renewals.TryAdd((response.To, renewal.ID), []);
+            _renewals[(response.To, renewal.ID)].Add(request ?? response);
+            return;
+        }
+
+        if (content is null && status.StatusCode == StatusCode.OK)
         {
             return;
         }
@@ -174,12 +194,28 @@ internal sealed partial class EtcdTrace(IReadOnlyList<string> members)
         if (request is not null)
         {
             Add(request, response.Sent, response, $"{DescribeRequest(request)} … {result}");
+            _lines[^1] = _lines[^1] with
+            {
+                IsRoutine = !response.IsLost && content is RangeResponse or TxnResponse or StatusResponse
+                    && EtcdMessages.WrittenRevision(content) is null,
+            };
             return;
         }
 
         var place = response is { IsLost: false, Ended: { } arrival } ? arrival : response.Sent;
         var stream = content is null ? $"{EtcdText.OfRequest(response.Method, request: null)} fails with " : "";
         Add(response, place, response, stream + result);
+    }
+
+    /// <summary>Adds one line for each lease, at its last renewal.</summary>
+    private void AddRenewals()
+    {
+        foreach (var ((_, lease), renewals) in _renewals)
+        {
+            var (first, last) = (renewals.Min(static one => one.Sent.At), renewals.OrderBy(one => one.Id).Last());
+            var count = renewals.Count == 1 ? "" : $" ({renewals.Count} times since {TraceLine.Seconds(first)})";
+            Add(last, last.Sent, last, $"renew lease {lease:x} … done{count}");
+        }
     }
 
     /// <summary>Adds a line with the direction of one message. The HTML report draws the other message.</summary>

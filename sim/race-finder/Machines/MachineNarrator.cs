@@ -1,14 +1,17 @@
+using System.Reflection;
 using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
-/// Tells what machines do besides messages and files: requests, database commands, and pauses of their threads. Their
-/// steps would be too many.
+/// Tells what machines do besides messages and files: requests, database commands, pauses of their threads, and tasks
+/// that overtake each other. Their steps would be too many.
 /// </summary>
 /// <param name="tell">Called with the machine and the text of each line.</param>
 internal sealed class MachineNarrator(Action<string, string> tell) : IStepObserver
 {
+    /// <summary>The tasks of the user's code that have not started, in the order in which they were queued.</summary>
+    private readonly List<(object Task, string Machine, MethodInfo Code)> _queued = [];
     private string _machine = "";
 
     /// <summary>The packages that are instrumented for it.</summary>
@@ -22,6 +25,26 @@ internal sealed class MachineNarrator(Action<string, string> tell) : IStepObserv
         if (step.State is Wakeup { IsPause: true, What: [_, ..] what })
         {
             tell(_machine, $"continues: {what}");
+        }
+
+        if (_queued.FindIndex(one => one.Task == step.State) is var place and >= 0)
+        {
+            var (_, machine, code) = _queued[place];
+            _queued.RemoveAt(place);
+            if (_queued.Take(place).Any(earlier => earlier.Machine == machine && earlier.Code == code))
+            {
+                tell(machine, $"{TraceLine.Overtakes}an earlier task that also runs {Narrator.NameOf(code)}");
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Queued(object item)
+    {
+        if (item is Task && WaitDescription.MachineOf(item) is null && WorkCode.Of(item) is var (code, owner)
+            && owner == item && TestLoadContext.IsOwn(code.Module.Assembly))
+        {
+            _queued.Add((item, _machine, code));
         }
     }
 

@@ -41,12 +41,14 @@ internal static class FailureReport
                 ? place with { DecidedAfter = failure.Lines[first].Place.Choices }
                 : place,
         };
-        var (stack, output) = (StackTraces.Of(exception), TestOutput.Text.TrimEnd());
+        var secrets = Secrets.OfProcess();
+        var (stack, output) = (secrets.Mask(StackTraces.Of(exception)), secrets.Mask(TestOutput.Text.TrimEnd()));
+        var scenario = secrets.Mask(ControlledThreads.TracedScenario);
         var page = TestPage.Of(failure with { Schedule = schedule, Message = message }, cause);
-        var details = $"{message}\n{stack}\n{ControlledThreads.TracedScenario}".TrimEnd()
+        var details = $"{message}\n{stack}\n{scenario}".TrimEnd()
             + (output.Length > 0 ? $"\n\noutput:\n{output}" : "");
         var text = Section(isRace ? "RACE" : "BROKEN", $"{message}\n{stack}") + Section("output", EndOf(output))
-            + Section("scenario", ControlledThreads.TracedScenario) + Story(failure, deciding);
+            + Section("scenario", scenario) + Story(failure, deciding) + failure.Notes;
         return new WorkerFailure(message, failure.Seed, failure.FollowsFromSeed, text, schedule.Write(), schedule.Hash)
         {
             StackTrace = stack,
@@ -65,10 +67,13 @@ internal static class FailureReport
     };
 
     /// <summary>The type of an exception, and the beginning of its message.</summary>
-    public static string MessageOf(Exception thrown) => $"{TestFailedException.TypeNameOf(thrown)}: "
-        + (thrown.Message.Length > MaxMessageLength
-            ? $"{string.Concat(thrown.Message.EnumerateRunes().Take(MaxMessageLength))}…"
-            : thrown.Message);
+    public static string MessageOf(Exception thrown)
+    {
+        var message = Secrets.OfProcess().Mask(thrown.Message);
+        return $"{TestFailedException.TypeNameOf(thrown)}: " + (message.Length > MaxMessageLength
+            ? $"{string.Concat(message.EnumerateRunes().Take(MaxMessageLength))}…"
+            : message);
+    }
 
     /// <summary>
     /// Leaves out the name of the test's method where its file and line follow: it is long, and known.
@@ -99,7 +104,7 @@ internal static class FailureReport
 
     /// <summary>
     /// The lines to tell of a story: first those that decide, then those that say what was used, then the nearest to
-    /// these and to the end. Each gap between them takes a line too.
+    /// these and to the end. Routine lines come last. Each gap between them takes a line too.
     /// </summary>
     private static SortedSet<int> Told(IReadOnlyList<TraceLine> lines, List<int> deciding)
     {
@@ -108,8 +113,13 @@ internal static class FailureReport
 
         // What a machine does by itself, long before or after its fault, says little.
         var subjects = deciding.Where(_ => ControlledThreads.Machines is null).Select(i => lines[i].Who).ToHashSet();
-        var byWeight = Enumerable.Range(0, count).OrderBy(i => (
+
+        // That an uninvolved task starts or continues says nothing.
+        var telling = Enumerable.Range(0, count).Where(
+            i => lines[i].What is not ("starts" or "continues") || deciding is [] || subjects.Contains(lines[i].Who));
+        var byWeight = telling.OrderBy(i => (
             !deciding.Contains(i),
+            lines[i].IsRoutine,
             !lines[i].What.Contains(StepUses.Separator, StringComparison.Ordinal),
             !subjects.Contains(lines[i].Who),
             deciding.Append(count).Min(line => Math.Abs(line - i))));
@@ -139,6 +149,9 @@ internal static class FailureReport
             next = i + 1;
         }
 
-        return text.ToString();
+        // On machines, the time between the last step and the failure shows how long nothing has happened.
+        var last = $"{failure.Lines[^1]}".Split('\n')[0].TrimEnd();
+        return text.Append(count == 0 || ControlledThreads.Machines is null ? "" : $"  > {count + 1,3} {last}\n")
+            .ToString();
     }
 }

@@ -218,7 +218,8 @@ internal sealed class Narrator(Scheduler scheduler, Action<string, string> tell)
             ? task.GetType().GetProperty(nameof(Task<>.Result))?.GetValue(task) as Task
             : null;
 
-    private static string NameOf(MethodInfo method) =>
+    /// <summary>The name of a task's method; for a lambda, its source line.</summary>
+    public static string NameOf(MethodInfo method) =>
         $"{method.DeclaringType?.Name}{method.Name}".Contains(">b__", StringComparison.Ordinal)
         || CodeNames.IsFSharpClosure(method.DeclaringType)
             ? SourceLines.Of(method) is { } line ? $"lambda at {line}" : $"lambda in {CodeNames.Of(method)}"

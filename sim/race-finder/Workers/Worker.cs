@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text.Json;
 using System.Threading.Channels;
 using Vigil.Sim.Control;
+using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.RaceFinder;
 
@@ -146,7 +147,8 @@ internal sealed class Worker(string host)
             ?? throw new ControlledTestException(end.IsCancellationRequested
                 ? $"The test process was terminated, "
                     + $"because an execution took more than {MaxSilence.TotalMinutes} minutes."
-                : $"The test process exited with code {process.ExitCode}: {await worker.Errors}");
+                : $"The test process exited with code {process.ExitCode}: "
+                    + Secrets.OfProcess().Mask(await worker.Errors));
     }
 
     private static async Task<string> ReadBeginningAsync(StreamReader errors)
