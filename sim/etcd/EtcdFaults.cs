@@ -10,7 +10,7 @@ public enum EtcdFaults
     /// <summary>The response to a read is delayed while the store changes.</summary>
     DelayedRead = 1,
 
-    /// <summary>A client loses its connections for up to 30 seconds, possibly while a watch catches up.</summary>
+    /// <summary>A client loses its connections for a while, possibly while a watch catches up.</summary>
     Disconnect = 2,
 
     /// <summary>The history that a client needs is compacted while the client is disconnected or delayed.</summary>
@@ -40,33 +40,46 @@ public enum EtcdFaults
     /// </summary>
     PartitionedMember = 512,
 
-    /// <summary>The default faults, as far as the number of members allows them.</summary>
-    All = DelayedRead | Disconnect | Compaction | LostResponse | Crash | LeaseExpiry | Restart | LeaderChange
-        | LaggingMember | PartitionedMember,
-
     /// <summary>A client is killed before or after any message, even if the client only reads and watches.</summary>
     CrashAnywhere = 1024,
 
-    /// <summary>A client's process is paused for up to 30 seconds, before or after any message.</summary>
+    /// <summary>A client's process is paused for a while, before or after any message.</summary>
     Pause = 2048,
 
     /// <summary>A client's connections stop for good, without a reset. New connections work.</summary>
     HalfOpen = 4096,
 
-    /// <summary>The default faults, and the faults that every client meets in production.</summary>
-    Recommended = All | CrashAnywhere | Pause | HalfOpen,
-
-    /// <summary>Two members are down at the same time, for up to 30 seconds. Needs three members.</summary>
+    /// <summary>Two members are down at the same time, for a while. Needs three members.</summary>
     QuorumLoss = 8192,
 
     /// <summary>The store is restored from a backup, so its revision decreases. Needs one member.</summary>
     Restore = 16384,
 
-    /// <summary>The NOSPACE alarm is raised for up to 30 seconds, so that puts are rejected.</summary>
+    /// <summary>The NOSPACE alarm is raised for a while, so that puts are rejected.</summary>
     NoSpace = 32768,
 
     /// <summary>
     /// A generated script also writes the keys at the bounds of its prefix, and empty, repeated and large values.
     /// </summary>
     BoundaryData = 65536,
+
+    /// <summary>A client receives SIGTERM, is killed if it still runs after 30 seconds, and starts again.</summary>
+    Stop = 131072,
+
+    /// <summary>
+    /// The process of the member that serves a client hangs, while its machine still responds to TCP. In a cluster,
+    /// <see cref="SimEtcd.SettleAsync"/> doesn't heal this fault.
+    /// </summary>
+    FrozenMember = 262144,
+
+    /// <summary>A client's wall clock jumps forward or backward, and is corrected later.</summary>
+    ClockJump = 524288,
+
+    /// <summary>The default: all faults except <see cref="Restore"/>, as far as the members allow them.</summary>
+    All = DelayedRead | Disconnect | Compaction | LostResponse | Crash | LeaseExpiry | Restart | LeaderChange
+        | LaggingMember | PartitionedMember | CrashAnywhere | Pause | HalfOpen | QuorumLoss | NoSpace | BoundaryData
+        | Stop | FrozenMember | ClockJump,
+
+    /// <summary>Another name for <see cref="All"/>.</summary>
+    Recommended = All,
 }

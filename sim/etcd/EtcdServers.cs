@@ -22,6 +22,9 @@ internal sealed class EtcdServers(SimWorld world, SimCluster host, StoreHistory 
 
     private ActiveFault? _isolation;
 
+    /// <summary>Whether a fault has raised the NOSPACE alarm, which the script's writes wait out.</summary>
+    private bool _isFull;
+
     /// <summary>Varies the store and the faults. Vigil's own suites vary their servers themselves.</summary>
     public Variation Variation { get; private init; } = new(world: null);
 
@@ -43,8 +46,11 @@ internal sealed class EtcdServers(SimWorld world, SimCluster host, StoreHistory 
     /// <summary>The number of writes that <see cref="Etcd.ExtraWrites"/> has added to the scripts.</summary>
     public int ExtraWrites { get; set; }
 
-    /// <summary>The member that is partitioned from its peers; null for none.</summary>
+    /// <summary>The member that is partitioned from its peers, or is frozen; null for none.</summary>
     public string? Isolated { get; private set; }
+
+    /// <summary>Whether the isolated member is frozen.</summary>
+    public bool IsFrozen { get; private set; }
 
     /// <summary>The member that leads the majority; null during an election.</summary>
     public string? Leader => host.InMemory?.Name ?? Majority
@@ -111,14 +117,24 @@ internal sealed class EtcdServers(SimWorld world, SimCluster host, StoreHistory 
         _isolation = new SimFaults(world.Network).Block(Route.Between(member, Names.Except([member])));
     }
 
-    /// <summary>Heals the partition of the isolated member, if there is one.</summary>
+    /// <summary>Pauses the process of a member, and on machines also the process that serves its port.</summary>
+    public void Freeze(string member)
+    {
+        (Isolated, IsFrozen) = (member, true);
+        var process = world.Faults.Pause(host.Servers[IndexOf(member)].Process);
+        var port = world.Machines.Where(machine => machine.Name == member)
+            .Select(machine => world.Faults.Pause(machine.Process)).ToList();
+        _isolation = new ActiveFault(() => port.Append(process).ToList().ForEach(static pause => pause.Heal()));
+    }
+
+    /// <summary>Heals the isolated member, if there is one.</summary>
     public Task RejoinAsync()
     {
         if (Isolated is { } member)
         {
-            world.Log(member, "rejoins its peers");
+            world.Log(member, IsFrozen ? "runs again" : "rejoins its peers");
             _isolation?.Heal();
-            Isolated = null;
+            (Isolated, IsFrozen) = (null, false);
         }
 
         return WaitForLeaderAsync();
@@ -145,16 +161,18 @@ internal sealed class EtcdServers(SimWorld world, SimCluster host, StoreHistory 
     }
 
     /// <summary>Raises or disarms the NOSPACE alarm.</summary>
-    public Task SetNoSpaceAsync(bool isRaised)
+    public async Task SetNoSpaceAsync(bool isRaised)
     {
+        _isFull = true;
         var request = new Api.AlarmRequest
         {
             Action = isRaised ? AlarmAction.Activate : AlarmAction.Deactivate,
             MemberID = host.IdOf(0),
             Alarm = Api.AlarmType.Nospace,
         };
-        return CallAsync(
+        await CallAsync(
             (leader, options) => new Api.Maintenance.MaintenanceClient(leader).AlarmAsync(request, options));
+        _isFull = isRaised;
     }
 
     /// <summary>Transfers leadership to a member.</summary>
@@ -172,12 +190,17 @@ internal sealed class EtcdServers(SimWorld world, SimCluster host, StoreHistory 
         return CallAsync((leader, options) => new Api.KV.KVClient(leader).TxnAsync(request, options));
     }
 
-    /// <summary>Applies the writes of a script or a fault in one revision, unless the store has no space.</summary>
+    /// <summary>Applies the writes of a script or a fault in one revision, unless the test has filled the store.</summary>
     public async Task WriteIfSpaceAsync(Model.KvRequest[] writes)
     {
         try
         {
             await WriteAsync(writes);
+        }
+        catch (RpcException failure) when (Api.EtcdErrors.NoSpace.Is(failure) && _isFull)
+        {
+            await world.Delay(PollInterval);
+            await WriteIfSpaceAsync(writes);
         }
         catch (RpcException failure) when (Api.EtcdErrors.NoSpace.Is(failure))
         {

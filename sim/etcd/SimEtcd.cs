@@ -1,4 +1,5 @@
 using Vigil.Model;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
@@ -6,6 +7,7 @@ namespace Vigil.Sim.Etcd;
 
 /// <summary>Represents a simulated etcd-compatible server or cluster that injects faults to test its clients.</summary>
 /// <remarks>An instance belongs to one execution of a test.</remarks>
+[EtcdArguments]
 public sealed class SimEtcd
 {
     /// <summary>The number of opportunities for a fault in a run without writes.</summary>
@@ -29,7 +31,10 @@ public sealed class SimEtcd
     {
         (World, _servers, _options) = (world, servers, options);
         _calls = new CallObserver(world, servers);
-        world.Tally.Situations.Begin(Enum.GetNames<Situation>());
+        if (world.Aiming is not { IsSampled: false })
+        {
+            world.Tally.Situations.Begin(Enum.GetNames<Situation>());
+        }
     }
 
     /// <summary>Gets the world of the execution, for invariants, delays and other machines.</summary>
@@ -38,7 +43,7 @@ public sealed class SimEtcd
     /// <summary>Gets the revision of the last write that any member has applied, or 1 before the first write.</summary>
     public long Revision => _servers.History.Revision;
 
-    /// <summary>Starts the members, and waits for a leader. <c>[EtcdProperty]</c> calls this method for you.</summary>
+    /// <summary>Starts the members, and waits for a leader. A test can take the result as a parameter instead.</summary>
     /// <param name="world">The world of the execution, in fast mode or with simulated machines.</param>
     /// <param name="options">The configuration, or <see langword="null"/> for the defaults.</param>
     /// <exception cref="ArgumentException">An option is invalid.</exception>
@@ -53,12 +58,13 @@ public sealed class SimEtcd
             throw new InvalidOperationException("This execution already has a SimEtcd. Use that instance.");
         }
 
-        var servers = EtcdServers.Start(world, options.Members, options.Faults);
+        var aiming = options.Faults == EtcdFaults.None ? null : world.BeginAiming(CallFault.Names);
+        var servers = EtcdServers.Start(world, ChooseMembers(world, options, aiming), options.Faults);
         var etcd = new SimEtcd(world, servers, options);
         world.HasStableSites = true;
         var weaknesses = servers.HasSmallBatches ? options.Weaknesses & ~Weakness.LargeBatches : options.Weaknesses;
         WeakEtcd.Start(world, weaknesses).FailsCallsOf =
-            client => client != world.Test.Name && !etcd._run.IsCompleted;
+            client => client != world.Test.Name && !etcd._run.IsCompleted && aiming is not { IsSampled: false };
         etcd._calls.Expectations.ExpectFaults(options.PossibleFaults);
         servers.Names.ToList().ForEach(member => world.Tally.Names.Add(member, 1));
         if (world.Trace is { } trace)
@@ -97,33 +103,27 @@ public sealed class SimEtcd
 
     /// <summary>Performs the writes of a script in order, and injects faults at the same time.</summary>
     /// <param name="script">The writes, or <see langword="null"/> if only the clients write.</param>
-    /// <returns>A task that completes when all faults except a partitioned member have ended.</returns>
+    /// <returns>A task that completes when all faults have ended, except a partitioned or frozen member.</returns>
     /// <exception cref="InvalidOperationException">Another script is running.</exception>
     public Task RunAsync(EtcdScript? script = null) => RunAsync(script, EtcdFaults.None);
 
     /// <summary>Gives the clients <see cref="EtcdOptions.SettleTime"/> to recover, without new faults.</summary>
     /// <remarks>
     /// The time is longer after a large burst. If clients are still writing after that time, this method waits up to
-    /// another minute for a pause in the writes.
+    /// another minute for a pause in the writes. If the test fails afterward, the search repeats the execution with up
+    /// to 31 more minutes. A test that then passes only gets a warning.
     /// </remarks>
     public Task SettleAsync() => World.Test.Spawn("etcd.settle", async () =>
     {
         await _run;
-        await World.Delay(_options.SettleTime * (1 + (_servers.ExtraWrites / WritesPerSettleTime)));
-        foreach (var period in QuietPeriods)
-        {
-            for (var i = 0; i < MaxQuietPeriods && World.Scheduler.Now - _servers.History.ChangedAt < period; i++)
-            {
-                await World.Delay(period);
-            }
-        }
-
+        var time = _options.SettleTime * (1 + (_servers.ExtraWrites / WritesPerSettleTime));
+        await World.AwaitRecoveryAsync(time, WaitForQuietAsync);
+        var advice = _servers.IsFrozen
+            ? "which is frozen. Send HTTP/2 keep-alive pings to detect that"
+            : "which has no leader. Send the metadata hasleader with the watch to get an error instead";
         foreach (var client in _calls.Clients.Where(client => client.WatchedMembers.Contains(_servers.Isolated)))
         {
-            World.Log(
-                client.Name,
-                $"keeps watching {_servers.Isolated}, which has no leader. Send the metadata hasleader with the "
-                + "watch to get an error instead");
+            World.Log(client.Name, $"keeps watching {_servers.Isolated}, {advice}");
         }
     });
 
@@ -228,12 +228,41 @@ public sealed class SimEtcd
         var steps = script?.Steps is [_, ..] writes
             ? writes
             : [.. Enumerable.Repeat<KvRequest[]>([], StepsWithoutWrites)];
-        _calls.Expectations.BeginScript(script?.Data, _options.PossibleFaults);
-        var context = new FaultContext(World, _servers, _calls, steps, _options.PossibleFaults & ~excluded)
+        World.LastWait = 0;
+        _calls.Expectations.BeginScript(script?.Data);
+
+        // SIGTERM ends a program as a crash does.
+        excluded |= excluded.HasFlag(EtcdFaults.CrashAnywhere) ? EtcdFaults.Stop : EtcdFaults.None;
+        var enabled = _options.FaultsWith(_servers.Names.Count) & ~excluded;
+        var context = new FaultContext(World, _servers, _calls, steps, enabled)
         {
+            Aimable = _options.PossibleFaults & ~excluded,
             Data = script?.Data,
         };
         return _run = World.Test.Spawn("etcd.script", new ScriptRun(context).RunAsync);
+    }
+
+    /// <summary>A cluster takes longer to simulate, so most executions have one member.</summary>
+    private static int ChooseMembers(SimWorld world, EtcdOptions options, FaultAiming? aiming)
+    {
+        var aimed = aiming?.Fault is { } fault ? CallFault.All[fault].Enabled : EtcdFaults.None;
+        return options.Members > 0 ? options.Members
+            : aimed == EtcdFaults.Restore ? 1
+            : (aimed & (EtcdOptions.ClusterFaults | EtcdFaults.FrozenMember)) != 0 ? 3
+            : options.Faults != EtcdFaults.None && options.FaultsWith(1) == EtcdFaults.None ? 3
+            : world.Fault("etcd.members", 4) == 3 ? 3
+            : 1;
+    }
+
+    private async Task WaitForQuietAsync()
+    {
+        foreach (var period in QuietPeriods)
+        {
+            for (var i = 0; i < MaxQuietPeriods && World.Scheduler.Now - _servers.History.ChangedAt < period; i++)
+            {
+                await World.Delay(period);
+            }
+        }
     }
 
     private static KeyRange RangeOf(string prefix)

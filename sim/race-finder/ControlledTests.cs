@@ -284,6 +284,7 @@ internal sealed class ControlledTests
             Seed = options.Seed,
             Executions = options.GivenExecutions ?? (options.Time is null ? null : int.MaxValue),
             Time = time is null || options.TimeLeft < time ? options.TimeLeft : time,
+            HasDefaultTime = options.Time is null,
             TimeLeft = options.TimeLeft,
             SharesWorker = options.SharesWorker && escalates,
             ShrinkTime = options.ShrinkTime,

@@ -68,7 +68,7 @@ public sealed class SimulatedAttribute
 
     TestMethod ISimpleTestBuilder.BuildFrom(IMethodInfo method, Test? suite) => TestCase.TakesWorld(method.MethodInfo)
         ? new NUnitTestCaseBuilder().BuildTestMethod(
-            method, suite, new TestCaseParameters([null]) { TestName = method.Name })
+            method, suite, new TestCaseParameters(TestCase.Placeholders(method.MethodInfo)) { TestName = method.Name })
         : BuildFrom(method, suite);
 
     void ITestAction.BeforeTest(ITest test)

@@ -19,7 +19,8 @@ namespace Vigil.Simulation.TUnit;
 /// </para>
 /// </remarks>
 [AttributeUsage(AttributeTargets.Method | AttributeTargets.Assembly)]
-public sealed class SimulatedAttribute : Attribute, ITestRegisteredEventReceiver, ITestExecutor
+public sealed class SimulatedAttribute
+    : UntypedDataSourceGeneratorAttribute, ITestRegisteredEventReceiver, ITestExecutor
 {
     /// <inheritdoc cref="ScheduleOptions.Executions"/>
     public int Executions { get; set; } = 1000;
@@ -74,5 +75,18 @@ public sealed class SimulatedAttribute : Attribute, ITestRegisteredEventReceiver
         }
 
         context.Output.WriteLine(outcome.Text);
+    }
+
+    /// <inheritdoc/>
+    /// <remarks>TUnit lists a test with parameters only if it has a row. The search replaces the arguments.</remarks>
+    protected override IEnumerable<Func<object?[]?>> GenerateDataSources(DataGeneratorMetadata dataGeneratorMetadata)
+    {
+        ArgumentNullException.ThrowIfNull(dataGeneratorMetadata);
+        var test = dataGeneratorMetadata.TestInformation;
+        var method = test?.Type.GetMethods()
+            .FirstOrDefault(one => one.Name == test.Name && one.GetParameters().Length == test.Parameters.Length);
+        return method is not null && (method.GetParameters() is [] || TestCase.TakesWorld(method))
+            ? [() => TestCase.Placeholders(method)]
+            : [];
     }
 }

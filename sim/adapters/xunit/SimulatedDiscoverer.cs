@@ -14,9 +14,10 @@ internal sealed class SimulatedDiscoverer(IMessageSink diagnostics) : IXunitTest
     {
         var (display, options) =
             (discoveryOptions.MethodDisplayOrDefault(), discoveryOptions.MethodDisplayOptionsOrDefault());
+        var method = testMethod.Method.ToRuntimeMethod();
         return !TestSearch.IsRunning ? [new SimulatedTestCase(diagnostics, display, options, testMethod)]
-            : TestCase.TakesWorld(testMethod.Method.ToRuntimeMethod())
-                ? [new XunitTestCase(diagnostics, display, options, testMethod, [null])]
+            : TestCase.TakesWorld(method)
+                ? [new XunitTestCase(diagnostics, display, options, testMethod, TestCase.Placeholders(method))]
             : testMethod.Method.GetParameters().Any()
                 ? new TheoryDiscoverer(diagnostics).Discover(discoveryOptions, testMethod, factAttribute)
             : new FactDiscoverer(diagnostics).Discover(discoveryOptions, testMethod, factAttribute);

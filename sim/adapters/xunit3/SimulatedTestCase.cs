@@ -59,7 +59,7 @@ internal sealed class SimulatedTestCase : XunitTestCase
             testIndex: 0,
             Traits.ToDictionary(static one => one.Key, static one => (IReadOnlyCollection<string>)one.Value),
             Timeout,
-            [TestSearch.IsRunning ? null : TestMethod]),
+            TestSearch.IsRunning ? TestCase.Placeholders(TestMethod.Method) : [TestMethod]),
     ]);
 
     private static async Task SearchAsync(IXunitTestMethod test)

@@ -31,6 +31,9 @@ internal sealed class Exchange
     /// <summary>The metadata that the client sent.</summary>
     public Metadata Headers { get; }
 
+    /// <summary>The time from the start of the call to its deadline; zero for no deadline.</summary>
+    public TimeSpan Timeout { get; set; }
+
     /// <summary>Stands between the client and the server with its callbacks; null for no interceptor.</summary>
     public Interceptor? Interceptor { get; set; }
 

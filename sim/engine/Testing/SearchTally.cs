@@ -23,6 +23,9 @@ internal sealed class SearchTally(SimulationOptions options, Func<SimWorld, Task
     private ulong _seed;
     private int _executions;
 
+    /// <summary>The search of aimed faults.</summary>
+    public FaultPairs Pairs { get; } = new();
+
     /// <summary>Runs the executions of the options' strategy until the search is over.</summary>
     /// <param name="adapt">Changes the chooser of each execution; null to use it as it is.</param>
     public void RunAll(Func<IChooser, IChooser>? adapt = null)
@@ -30,18 +33,38 @@ internal sealed class SearchTally(SimulationOptions options, Func<SimWorld, Task
         var loop = new SearchLoop(options.Strategy, options.Seed, options.Executions, Watchdog.RealClock)
         {
             Time = options.Time,
-            Workers = ThreadWorkers.Of(options.Workers),
-            Search = options.CreateSearch?.Invoke(),
             OnProgress = options.OnProgress,
             Stop = options.Stop,
         };
-        loop.Run((chooser, seed, _) => Execute(adapt?.Invoke(chooser) ?? chooser, seed), Add);
+        if (options.Workers > 1)
+        {
+            // Each aimed fault depends on the earlier executions, so such a search begins again with one worker.
+            var aims = false;
+            (loop with { Workers = ThreadWorkers.Of(options.Workers), Search = options.CreateSearch?.Invoke() }).Run(
+                (chooser, seed, _) => Execute(adapt?.Invoke(chooser) ?? chooser, seed, FaultAim.Sample),
+                (report, seed) => !(aims = _executions == 0 && report.Aiming is not null) && Add(report, seed));
+            if (!aims)
+            {
+                return;
+            }
+        }
+
+        (loop with { Executions = options.GivenExecutions ?? int.MaxValue, Search = options.CreateSearch?.Invoke() })
+            .Run(
+                (chooser, seed, _) => ExecuteNext(adapt?.Invoke(chooser) ?? chooser, seed),
+                (report, seed) => Add(report, seed)
+                    && (Pairs.IsUsed && options.GivenExecutions is null
+                        ? !Pairs.IsComplete
+                        : _executions < options.Executions));
     }
 
     /// <summary>Runs one execution, for a search that has its own choosers.</summary>
-    public TestReport Run(IChooser chooser, ulong seed)
+    /// <param name="chooser">Makes the choices.</param>
+    /// <param name="seed">The seed of the execution.</param>
+    /// <param name="aims">Whether a fault may be aimed, so that the execution depends on the earlier ones.</param>
+    public TestReport Run(IChooser chooser, ulong seed, bool aims = false)
     {
-        var report = Execute(chooser, seed);
+        var report = aims ? ExecuteNext(chooser, seed) : Execute(chooser, seed, FaultAim.Sample);
         Add(report, seed);
         options.OnProgress?.Invoke(_executions);
         return report;
@@ -52,7 +75,7 @@ internal sealed class SearchTally(SimulationOptions options, Func<SimWorld, Task
     {
         Settle();
         return _broken is null
-            ? _result
+            ? _result with { Pairs = [.. Pairs.Describe()] }
             : _result with
             {
                 Failure = options.Describe?.Invoke(_broken, _seed, _result.Executions)
@@ -74,8 +97,25 @@ internal sealed class SearchTally(SimulationOptions options, Func<SimWorld, Task
         return _result with { Failure = unshrunk with { Notes = FailurePipeline.Note("Shrinking", hung.Message) } };
     }
 
-    private TestReport Execute(IChooser chooser, ulong seed) =>
-        TestExecution.Run(test, chooser, TestBounds.Of(options), seed: seed);
+    private TestReport ExecuteNext(IChooser chooser, ulong seed)
+    {
+        var aim = Pairs.Next();
+        var report = Execute(chooser, seed, aim);
+        Pairs.Add(aim, report.Aiming);
+        return report;
+    }
+
+    private TestReport Execute(IChooser chooser, ulong seed, FaultAim aim)
+    {
+        var report = TestExecution.Run(test, chooser, TestBounds.Of(options), seed: seed, aim: aim);
+        if (Recovery.Of(report, test, TestBounds.Of(options)) is not { IsRecovered: true } recovery)
+        {
+            return report;
+        }
+
+        report.Faults.Advice.Add($"{recovery}", 1);
+        return report with { Broken = null };
+    }
 
     /// <summary>Adds an execution; false once one has failed.</summary>
     private bool Add(TestReport report, ulong seed)
@@ -151,6 +191,7 @@ internal sealed class SearchTally(SimulationOptions options, Func<SimWorld, Task
                 test,
                 new ReplayChooser(report.Choices, isStrict: true),
                 TestBounds.Of(options),
-                settles: true) is { Divergence: null } again ? again : report;
+                settles: true) is { Divergence: null, Broken.Key: var key } again
+                && key.StartsWith(Broken.Unobserved, StringComparison.Ordinal) ? again : report;
     }
 }

@@ -23,6 +23,9 @@ public sealed class SimMachine
     private TaskCompletionSource? _stopped;
     private bool _hasReturned;
 
+    /// <summary>Whether a fault has sent SIGTERM, and will start the program again.</summary>
+    private bool _isStoppingForAWhile;
+
     /// <summary>Completes when the restart policy has to start the process again.</summary>
     private TaskCompletionSource _exited = new();
 
@@ -255,6 +258,13 @@ public sealed class SimMachine
     /// <summary>Kills the process without completing <see cref="Completion"/>, because a restart follows.</summary>
     internal void KillForAWhile() => End("FAULT killed", isSilent: false, Killed);
 
+    /// <summary>Sends SIGTERM without completing <see cref="Completion"/>, because a restart follows.</summary>
+    internal Task StopForAWhileAsync()
+    {
+        _isStoppingForAWhile = IsAlive;
+        return StopAsync();
+    }
+
     /// <summary>Starts the program, unless the test or another fault has already done so.</summary>
     internal void StartIfDown()
     {
@@ -267,10 +277,13 @@ public sealed class SimMachine
     /// <summary>Ends a process that exits by itself or by SIGTERM, and applies the restart policy.</summary>
     internal void Exit(string what, int exitCode)
     {
-        var restarts = RestartsAfter(exitCode) && !IsStopping;
+        var (restarts, isFinal) = (RestartsAfter(exitCode) && !IsStopping, !_isStoppingForAWhile);
         End(what, isSilent: false, exitCode);
         _isRestartDue = restarts;
-        Complete(restarts ? _exited : _end);
+        if (isFinal)
+        {
+            Complete(restarts ? _exited : _end);
+        }
     }
 
     /// <summary>Ends the process after an unhandled exception, if its restart policy expects crashes.</summary>
@@ -353,7 +366,7 @@ public sealed class SimMachine
     {
         _world.Log(Name, what);
         ExitCode = IsAlive ? exitCode : ExitCode;
-        _isRestartDue = false;
+        _isRestartDue = _isStoppingForAWhile = false;
         Process.Kill();
         _world.Network.Killed(Process, isSilent);
         _world.Host?.Killed(this, isSilent);

@@ -21,6 +21,7 @@ public sealed class SimWorld
     private readonly List<(string Law, Func<bool> Holds)> _laws = [];
     private readonly TraceRecorder? _trace;
     private readonly Action<Broken> _onBroken;
+    private int _waits;
 
     internal SimWorld(
         Scheduler scheduler, string test, LinkOptions link, TraceRecorder? trace, Action<Broken> onBroken)
@@ -66,6 +67,18 @@ public sealed class SimWorld
 
     /// <inheritdoc cref="Shrinker{T}.HasStableSites"/>
     internal bool HasStableSites { get; set; }
+
+    /// <summary>Says where the search aims a fault; null if the choices decide, as in a replay.</summary>
+    internal FaultAim? Aim { get; init; }
+
+    /// <summary>Aims the fault of this execution; null if the test aims no faults.</summary>
+    internal FaultAiming? Aiming { get; private set; }
+
+    /// <inheritdoc cref="TestBounds.LongerWait"/>
+    internal (int Number, TimeSpan Extra) LongerWait { get; init; }
+
+    /// <summary>The number of the wait for recovery that has ended last; 0 for none, or after further faults.</summary>
+    internal int LastWait { get; set; }
 
     /// <summary>Records the trace; null in an execution without a trace.</summary>
     internal TraceRecorder? Trace => _trace;
@@ -238,9 +251,32 @@ public sealed class SimWorld
     /// <returns>A task that completes when the last fault has ended.</returns>
     public Task Disturb(DisturbanceOptions? options = null)
     {
+        LastWait = 0;
         var disturbance = new WorldFaults(this, options ?? new DisturbanceOptions(), Disturbances.Count + 1);
         Disturbances.Add(_test.Spawn("disturbance", disturbance.RunAsync));
         return Disturbances[^1];
+    }
+
+    /// <summary>Begins to aim faults at calls.</summary>
+    /// <param name="faults">The names of the faults. The list must be the same in each execution.</param>
+    internal FaultAiming BeginAiming(IReadOnlyList<string> faults) =>
+        Aiming = new FaultAiming(_scheduler.Choices, Aim, faults);
+
+    /// <summary>Waits for programs to recover. After a failure, the search repeats the wait with more time.</summary>
+    /// <param name="time">The usual time.</param>
+    /// <param name="finish">Runs after that time, as the last part of the wait.</param>
+    internal async Task AwaitRecoveryAsync(TimeSpan time, Func<Task> finish)
+    {
+        var number = ++_waits;
+        LastWait = 0;
+        await Delay(time);
+        if (LongerWait.Number == number)
+        {
+            await Delay(LongerWait.Extra);
+        }
+
+        await finish();
+        LastWait = number;
     }
 
     /// <summary>Notes the names that a fault uses, so that a name without a machine is reported.</summary>

@@ -98,7 +98,8 @@ public sealed record SimulationFailure : IFailure<SimulationFailure>
 
     /// <summary>True when the seed alone determines the original execution.</summary>
     internal bool FollowsFromSeed =>
-        Enum.TryParse<Strategy>(Schedule.Strategy, out var strategy) && Searches.IsIndependent(strategy);
+        Enum.TryParse<Strategy>(Schedule.Strategy, out var strategy) && Searches.IsIndependent(strategy)
+        && Report?.Aiming is null;
 
     /// <summary>The execution that the story is of; null when a step of it did not end.</summary>
     internal TestReport? Report { get; init; }

@@ -12,7 +12,12 @@ public sealed record SimulationOptions
     public ulong Seed { get; init; } = 1;
 
     /// <summary>Gets the maximum number of executions, which must be at least 1. The default is 1,000.</summary>
-    public int Executions { get; init; } = 1000;
+    /// <remarks>For a test of a simulated etcd, the default follows from the calls that its clients make.</remarks>
+    public int Executions
+    {
+        get => GivenExecutions ?? 1000;
+        init => GivenExecutions = value;
+    }
 
     /// <summary>Gets the real-time limit of the search, or <see langword="null"/> for no limit.</summary>
     /// <remarks>
@@ -75,6 +80,9 @@ public sealed record SimulationOptions
     /// <see cref="TestFailures.Shrink"/>.
     /// </summary>
     internal Func<TestReport, ulong, int, SimulationFailure>? Describe { get; init; }
+
+    /// <summary>The number of executions if it was set; otherwise null.</summary>
+    internal int? GivenExecutions { get; init; }
 
     /// <summary>Creates the search of a strategy that this library does not have; null for none.</summary>
     internal Func<ISearch>? CreateSearch { get; init; }

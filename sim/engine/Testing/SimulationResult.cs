@@ -31,6 +31,9 @@ public sealed record SimulationResult(
 
     internal FaultTally Faults { get; } = new();
 
+    /// <inheritdoc cref="FaultPairs.Describe"/>
+    internal string[] Pairs { get; init; } = [];
+
     /// <inheritdoc cref="TestSettings.Warn" path="/returns"/>
     internal string Warnings { get; init; } = "";
 

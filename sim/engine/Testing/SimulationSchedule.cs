@@ -51,6 +51,8 @@ public sealed record SimulationSchedule
     /// <summary>Gets the maximum number of steps without an advance of virtual time.</summary>
     public int StepsAtOneTimeMax { get; init; } = StepsAtOneTimeDefault;
 
+    internal TestBounds Bounds => new(Link, StepsMax, StepsAtOneTimeMax);
+
     /// <summary>Returns the schedule as JSON, in the format that <see cref="Read"/> accepts.</summary>
     public string Write()
     {
@@ -97,11 +99,8 @@ public sealed record SimulationSchedule
 
     /// <summary>Runs a test with the network and limits of this schedule, and any chooser.</summary>
     internal TestReport Run(
-        Func<SimWorld, Task> test, IChooser chooser, TraceRecorder? trace = null, bool settles = true)
-    {
-        var bounds = new TestBounds(Link, StepsMax, StepsAtOneTimeMax);
-        return TestExecution.Run(test, chooser, bounds, trace, settles);
-    }
+        Func<SimWorld, Task> test, IChooser chooser, TraceRecorder? trace = null, bool settles = true) =>
+        TestExecution.Run(test, chooser, Bounds, trace, settles);
 
     private sealed record TestSetup(
         LinkOptions Link,

@@ -19,8 +19,8 @@ internal sealed record SituationTally
         .Where(required => 100 * _occurred[required.Key] < required.Value)
         .Select(required => string.Create(
             CultureInfo.InvariantCulture,
-            $"{required.Key} occurred in {_occurred[required.Key]:n0} of {_executions:n0} executions, but the test "
-                + $"requires {required.Value / _executions}%. Check that the clients and the enabled faults can cause "
+            $"{required.Key} occurred in {_occurred[required.Key]:n0} of {_executions:n0} sampled executions, but the "
+                + $"test requires {required.Value / _executions}%. Check that the clients and the enabled faults can cause "
                 + $"this situation, or lower the share."))
         .FirstOrDefault() ?? UnlikelyShortfall;
 
@@ -65,9 +65,14 @@ internal sealed record SituationTally
         _expected.Add(situation, percent);
     }
 
-    /// <summary>Adds the counts of other executions.</summary>
+    /// <summary>Adds the counts of other executions, unless they have not begun to count.</summary>
     public void Add(SituationTally other)
     {
+        if (other._executions == 0)
+        {
+            return;
+        }
+
         _occurred.Add(other._occurred);
         _required.Add(other._required);
         _expected.Add(other._expected);
@@ -79,6 +84,6 @@ internal sealed record SituationTally
     {
         var counts = _occurred.All.OrderByDescending(static count => count.Value)
             .Select(static count => string.Create(CultureInfo.InvariantCulture, $"{count.Key} {count.Value:n0}"));
-        return _executions == 0 ? null : $"executions by situation: {string.Join(", ", counts)}";
+        return _executions == 0 ? null : $"sampled executions by situation: {string.Join(", ", counts)}";
     }
 }

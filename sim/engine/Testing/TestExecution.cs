@@ -31,13 +31,18 @@ internal sealed class TestExecution
     }
 
     private TestExecution(
-        ChoiceStream choices, TestBounds bounds, TraceRecorder? trace, string name, DivergenceChooser? replay)
+        ChoiceStream choices,
+        TestBounds bounds,
+        TraceRecorder? trace,
+        string name,
+        DivergenceChooser? replay,
+        FaultAim? aim = null)
     {
         _replay = replay;
         _maxSteps = bounds.StepsMax;
         _findings = new Findings(tracksExceptions: replay is not null);
         _scheduler = new Scheduler(choices) { StepsAtOneTimeMax = bounds.StepsAtOneTimeMax };
-        World = new SimWorld(_scheduler, name, bounds.Link, trace, Break);
+        World = new SimWorld(_scheduler, name, bounds.Link, trace, Break) { Aim = aim, LongerWait = bounds.LongerWait };
         choices.OnTaken = AfterStep;
         Scheduler.Threads?.OnTrace = trace is null ? null : trace.Add;
     }
@@ -55,17 +60,19 @@ internal sealed class TestExecution
     /// whose exceptions can no longer be observed, while everything that the execution can still reach is kept alive.
     /// </param>
     /// <param name="seed">The seed, to report a step that does not end; null for a replay.</param>
+    /// <param name="aim">Where a fault is aimed; null to leave that to the chooser.</param>
     public static TestReport Run(
         Func<SimWorld, Task> test,
         IChooser chooser,
         TestBounds bounds,
         TraceRecorder? trace = null,
         bool settles = false,
-        ulong? seed = null)
+        ulong? seed = null,
+        FaultAim? aim = null)
     {
         var replay = new DivergenceChooser(chooser);
         var choices = new ChoiceStream(replay);
-        var execution = new TestExecution(choices, bounds, trace, Name, replay);
+        var execution = new TestExecution(choices, bounds, trace, Name, replay, aim);
         execution._scheduler.OnKilling = settles ? execution._findings.BeforeKill : null;
         try
         {
@@ -123,6 +130,8 @@ internal sealed class TestExecution
             Marks = hasEscaped ? new() : execution.World.Marks,
             Faults = hasEscaped ? new() : execution.World.Tally,
             Processes = execution.World.Machines.CopySoFar().Sum(static machine => 1 + machine.Restarts),
+            FailedAfterWait = execution.World.LastWait,
+            Aiming = hasEscaped ? null : execution.World.Aiming,
             Class = execution._scheduler.Causality.Class,
         };
     }

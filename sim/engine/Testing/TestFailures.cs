@@ -20,6 +20,9 @@ internal static class TestFailures
     /// <summary>The same limit when a step may be a thread switch, in executions of the greatest length.</summary>
     private const int MaxLongestExecutions = 10;
 
+    /// <summary>The same limit when each failing execution is repeated with a much longer wait.</summary>
+    private const int MaxLongWaits = 60;
+
     /// <summary>The number of attempts to record a failure whose execution doesn't repeat exactly.</summary>
     private const int MaxTraceAttempts = 8;
 
@@ -57,16 +60,28 @@ internal static class TestFailures
 
         var settles = found.Broken?.Key.StartsWith(Broken.Unobserved, StringComparison.Ordinal) == true;
         var maxExecutions = Math.Min(options.ShrinkExecutionsMax, settles ? MaxSettled : MaxRepeats(found, origin));
-        var limits = new ShrinkLimits { MaxExecutions = maxExecutions, IsOver = isOver };
-        var shrinker = new Shrinker<TestReport>(
+        var small = Shrink(maxExecutions, static _ => true);
+        var recovery = Recovery.Of(small, test, origin.Bounds);
+        if (recovery is { IsRecovered: true })
+        {
+            // Shrinking has turned a lasting failure into a slow recovery. Telling them apart takes long executions.
+            small = Shrink(
+                Math.Min(maxExecutions, MaxLongWaits),
+                report => Recovery.Of(report, test, origin.Bounds) is not { IsRecovered: true });
+            recovery = Recovery.Of(small, test, origin.Bounds);
+        }
+
+        var failure = Describe(small, found, origin, test, execution);
+        return failure with { Notes = FailureSections.Section("recovery", $"{recovery}") };
+
+        TestReport Shrink(int executions, Func<TestReport, bool> lasts) => new Shrinker<TestReport>(
             found,
             (_, chooser) => origin.Run(test, chooser, trace: null, settles),
-            report => report.Broken?.Key == found.Broken?.Key,
-            limits)
+            report => report.Broken?.Key == found.Broken?.Key && lasts(report),
+            new ShrinkLimits { MaxExecutions = executions, IsOver = isOver })
         {
             HasStableSites = found.HasStableSites,
-        };
-        return Describe(shrinker.Shrink(), found, origin, test, execution);
+        }.Shrink();
     }
 
     /// <summary>Replays a schedule on this thread, by <see cref="ReplayRule"/>.</summary>
@@ -87,11 +102,13 @@ internal static class TestFailures
             .Select(chooser => schedule.Run(test, chooser, trace: null, settles));
         var (kind, report, _) = ReplayRule.Apply(
             nearest, fits, attempts, attempt => attempt.IsRunaway || schedule.IsReproducedBy(attempt));
+        var hasPassed = report.Broken is null
+            || (!fits && Recovery.Of(report, test, schedule.Bounds) is { IsRecovered: true });
         return new SimulationReplay(
             IsExact: fits && kind != ReplayResultKind.Refound,
             strict.Divergence?.Message,
             report.Hash,
-            report.Broken is null ? null : Describe(report, report, schedule, test, execution: 0));
+            hasPassed ? null : Describe(report, report, schedule, test, execution: 0));
     }
 
     /// <summary>Finds the choice that decides a failure.</summary>

@@ -39,6 +39,12 @@ internal sealed record TestReport(
     /// <summary>The faults that were injected.</summary>
     public required FaultTally Faults { get; init; }
 
+    /// <inheritdoc cref="SimWorld.LastWait"/>
+    public int FailedAfterWait { get; init; }
+
+    /// <summary>The calls at which faults could be aimed; null if the test aims no faults.</summary>
+    public FaultAiming? Aiming { get; init; }
+
     /// <summary>The number of processes that the machines have run, including restarts.</summary>
     public int Processes { get; init; }
 

@@ -1,4 +1,3 @@
-using Vigil.Seams;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Engine;
@@ -15,9 +14,6 @@ internal sealed class WorldFaults
         Disturbances.Reset | Disturbances.Partition | Disturbances.HalfOpen | Disturbances.SlowLink;
 
     private const Disturbances Crashes = Disturbances.Restart | Disturbances.PowerCut;
-
-    /// <summary>The time between SIGTERM and SIGKILL, as in Kubernetes.</summary>
-    private static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(30);
 
     private readonly SimWorld _world;
     private readonly DisturbanceOptions _options;
@@ -112,7 +108,7 @@ internal sealed class WorldFaults
         await Task.WhenAny(call, _world.Delay(_options.QuietMax)) == call ? await call : null;
 
     /// <summary>Chooses a fault; null if there is no machine or link for its kind.</summary>
-    private Fault? Draw(ProgramCall? call, bool isAimed)
+    private MachineFault? Draw(ProgramCall? call, bool isAimed)
     {
         var kind = _kinds[_world.Fault("fault.kind", _kinds.Length)];
         var endsProcess = (Crashes | Disturbances.Stop).HasFlag(kind);
@@ -134,7 +130,7 @@ internal sealed class WorldFaults
         var routes = affectsLinks ? DrawRoutes(target.Name, ends, call?.Peer) : [];
         var isInstant = kind == Disturbances.Reset
             || (Crashes.HasFlag(kind) && (!Has(FaultPatterns.Downtime) || _world.Fault("fault.down", 4) == 0));
-        return new Fault(kind, target, routes, isInstant ? TimeSpan.Zero : DrawDuration(isAimed));
+        return new MachineFault(kind, target, routes, isInstant ? TimeSpan.Zero : DrawDuration(isAimed));
     }
 
     /// <remarks>Each point gets few tries, and the longest fault expires the most timeouts and leases.</remarks>
@@ -163,52 +159,11 @@ internal sealed class WorldFaults
         return [.. from.SelectMany(sender => Route.Outbound(sender, to))];
     }
 
-    private async Task InjectAsync(Fault fault)
+    private Task InjectAsync(MachineFault fault)
     {
         _world.Tally.Injected.Add($"{fault.Kind}", 1);
         _world.Tally.Disturbances.Add(_label, 1);
-        var (kind, machine, routes, duration) = fault;
-        switch (kind)
-        {
-            case Disturbances.Reset:
-                Array.ForEach(routes, route => _world.Reset(route.From, route.To));
-                break;
-            case Disturbances.Restart when duration == TimeSpan.Zero:
-                machine.Restart(isSilent: _world.Fault("fault.silent", 2) == 1);
-                break;
-            case Disturbances.PowerCut when duration == TimeSpan.Zero:
-                machine.CutPower();
-                break;
-            case Disturbances.Stop:
-                await Task.WhenAny(machine.StopAsync(), _world.Delay(GracePeriod));
-                await _world.Delay(machine.IsAlive ? TimeSpan.Zero : duration);
-                machine.Restart();
-                break;
-            case Disturbances.ClockJump:
-                machine.JumpClock(_world.Fault("fault.back", 2) == 1 ? -duration : duration);
-                break;
-            default:
-                await Apply(fault).HealAfterAsync(_world.Delay(duration));
-                break;
-        }
-    }
-
-    private ActiveFault Apply(Fault fault)
-    {
-        var delay = fault.Duration / 8;
-        Route[] bothWays = [.. fault.Routes.SelectMany(static route => Route.Between(route.From, route.To))];
-        return fault.Kind switch
-        {
-            Disturbances.Restart => SimFaults.Crash(fault.Machine),
-            Disturbances.PowerCut => SimFaults.PowerOff(fault.Machine),
-            Disturbances.FullDisk => SimFaults.FillDisk(fault.Machine),
-            Disturbances.SlowDisk => SimFaults.SlowDisk(fault.Machine, delay),
-            Disturbances.Pause => SimFaults.Pause(fault.Machine),
-            Disturbances.HalfOpen => _world.Faults.Block(fault.Routes),
-            Disturbances.Partition => _world.Faults.Block(bothWays),
-            Disturbances.SlowLink => _world.Faults.Slow(bothWays, delay),
-            _ => throw Invariant.Unreachable("Unknown kind."),
-        };
+        return fault.InjectAsync(_world, () => _world.Delay(fault.Duration));
     }
 
     /// <summary>The links that a network fault affects.</summary>
@@ -223,6 +178,4 @@ internal sealed class WorldFaults
         /// <summary>All links between the target's group and the other machines.</summary>
         Group = 2,
     }
-
-    private sealed record Fault(Disturbances Kind, SimMachine Machine, Route[] Routes, TimeSpan Duration);
 }

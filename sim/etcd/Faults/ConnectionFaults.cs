@@ -6,7 +6,6 @@ namespace Vigil.Sim.Etcd;
 /// <summary>The faults that separate a client from all members while the store changes.</summary>
 internal sealed class ConnectionFaults(FaultContext context)
 {
-    private const int MaxLeaseSeconds = 600;
     private static readonly TimeSpan SlowLatency = TimeSpan.FromSeconds(2);
 
     private WatchableStore? LeaderStore => context.Servers.StoreOf(context.Servers.Leader);
@@ -14,7 +13,7 @@ internal sealed class ConnectionFaults(FaultContext context)
     /// <summary>Returns the client's latest lease that can expire within an execution; null for none.</summary>
     public LeaseInfo? FindLease(ClientView client) => client.Leases
         .Select(id => LeaderStore?.FindGrant(id))
-        .LastOrDefault(static lease => lease?.Seconds <= MaxLeaseSeconds);
+        .LastOrDefault(static lease => lease?.Seconds <= ClientTimes.MaxSeconds);
 
     /// <summary>Makes a client miss writes.</summary>
     public Task DisconnectAsync(ClientView client, string site) => RunAsync(client, site, () => Task.CompletedTask);

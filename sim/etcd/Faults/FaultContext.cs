@@ -19,7 +19,7 @@ internal sealed class FaultContext(
     /// <summary>The most steps of the script that one fault takes.</summary>
     private const int MaxSteps = 4;
 
-    /// <summary>The durations of outages. The last two exceed the usual timeouts of requests and pings.</summary>
+    /// <summary>The durations of outages in Vigil's own suites, which aim no faults.</summary>
     private static readonly double[] OutageSeconds = [0.1, 0.1, 0.1, 1, 1, 4, 12, 30];
 
     private Task _lastWrite = Task.CompletedTask;
@@ -36,6 +36,12 @@ internal sealed class FaultContext(
 
     /// <summary>The keys and values of a generated script; null for any other script.</summary>
     public ScriptData? Data { get; init; }
+
+    /// <summary>The faults that the search can aim, with any number of members that the test allows.</summary>
+    public EtcdFaults Aimable { get; init; }
+
+    /// <summary>Whether each outage outlasts all leases and deadlines.</summary>
+    public bool IsLong { get; set; }
 
     /// <summary>The index of the next step of the script.</summary>
     public int Position { get; private set; }
@@ -60,7 +66,10 @@ internal sealed class FaultContext(
     }
 
     /// <summary>Waits for the end of an outage.</summary>
-    public Task OutageAsync(string site) => world.Delay(TimeSpan.FromSeconds(Choose($"{site}.time", OutageSeconds)));
+    public Task OutageAsync(string site) => world.Delay(
+        IsLong ? calls.Times.Long
+        : world.Aiming is null ? TimeSpan.FromSeconds(Choose($"{site}.time", OutageSeconds))
+        : Choose($"{site}.time", calls.Times.All));
 
     /// <summary>Waits for a condition, with intervals that grow with the time waited.</summary>
     public async Task WaitAsync(Func<bool> condition, TimeSpan limit)
@@ -97,24 +106,33 @@ internal sealed class FaultContext(
         Refuse(client, call.ServerName).Heal();
     }
 
-    /// <summary>Kills a client, and starts it again after an outage.</summary>
+    /// <summary>Injects a fault of a client's machine.</summary>
+    /// <param name="kind">The fault.</param>
     /// <param name="client">The client.</param>
-    /// <param name="outage">Starts the outage, after the client is killed.</param>
-    public Task CrashAsync(ClientView client, Func<Task> outage)
+    /// <param name="outage">Starts the outage, after the fault has begun.</param>
+    public Task StrikeAsync(Disturbances kind, ClientView client, Func<Task> outage)
     {
         calls.Expectations.CountFault();
-        return SimFaults.Crash(client.Machine).HealAfterAsync(outage());
+        return new MachineFault(kind, client.Machine, Routes: [], calls.Times.Long).InjectAsync(world, outage);
     }
 
     /// <summary>Ends a silent outage: with a reset, with the late delivery of its messages, or not at all.</summary>
     public void EndSilence(ClientView client, ActiveFault silence, string site)
     {
-        if (Allows(EtcdFaults.HalfOpen) && (!Allows(EtcdFaults.Disconnect) || OnceIn($"{site}.half-open", 2)))
+        var staysHalfOpen =
+            Allows(EtcdFaults.HalfOpen) && (!Allows(EtcdFaults.Disconnect) || OnceIn($"{site}.half-open", 2));
+        EndSilence(client, silence, staysHalfOpen, !staysHalfOpen && servers.Variation.OnceIn($"{site}.late", 3));
+    }
+
+    /// <summary>Ends a silent outage in a given way. By default, the connections are reset.</summary>
+    public void EndSilence(ClientView client, ActiveFault silence, bool staysHalfOpen, bool isLate)
+    {
+        if (staysHalfOpen)
         {
             Log(client.Name, "its connections stay half-open, which only keep-alive pings or timeouts detect");
             servers.Names.ToList().ForEach(member => world.Network.Strand(client.Name, member));
         }
-        else if (!servers.Variation.OnceIn($"{site}.late", 3))
+        else if (!isLate)
         {
             Network.Reset(Route.Between(client.Name, servers.Names));
         }
@@ -141,7 +159,10 @@ internal sealed class FaultContext(
     }
 
     /// <summary>Runs one or more of the next steps, if any are left.</summary>
-    public Task WriteSomeAsync(string site) => WriteAsync(1 + world.Fault($"{site}.writes", MaxSteps));
+    /// <remarks>An aimed fault sometimes takes all steps, so that no later write hides its damage.</remarks>
+    public Task WriteSomeAsync(string site) => WriteAsync(world.Aiming is { IsSampled: false }
+        ? Choose($"{site}.writes", 1, 2, MaxSteps, int.MaxValue)
+        : 1 + world.Fault($"{site}.writes", MaxSteps));
 
     /// <summary>Runs the next steps, after the steps that other faults have taken.</summary>
     public Task WriteAsync(int count)

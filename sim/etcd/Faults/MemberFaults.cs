@@ -14,11 +14,15 @@ internal sealed class MemberFaults(FaultContext context)
     private EtcdServers Servers => context.Servers;
 
     /// <summary>Injects a fault, relative to the member that serves a client.</summary>
-    public async Task RunAsync(EtcdFaults kind, ClientView client, string site)
+    /// <param name="kind">The fault.</param>
+    /// <param name="client">The client.</param>
+    /// <param name="site">The beginning of the sites of the fault's choices.</param>
+    /// <param name="serving">The member; null for the member of the client's watch or last call.</param>
+    public async Task RunAsync(EtcdFaults kind, ClientView client, string site, string? serving = null)
     {
         await Servers.RejoinAsync();
         var leader = Servers.Leader;
-        var serving = client.WatchedMembers.LastOrDefault() ?? client.LastMember ?? Servers.Names[0];
+        serving ??= client.WatchedMembers.LastOrDefault() ?? client.LastMember ?? Servers.Names[0];
         var followers = Servers.Names.Where(member => member != leader).ToList();
         await (kind switch
         {
@@ -29,6 +33,7 @@ internal sealed class MemberFaults(FaultContext context)
             EtcdFaults.LeaderChange => MoveLeaderAsync(context.Choose($"{site}.member", followers), site),
             EtcdFaults.LaggingMember => LagAsync(followers.First(member => member != serving), client, site),
             EtcdFaults.PartitionedMember => PartitionAsync(serving, site),
+            EtcdFaults.FrozenMember => FreezeAsync(serving, site),
             _ => throw Invariant.Unreachable("The fault doesn't apply to a member."),
         });
 
@@ -110,6 +115,19 @@ internal sealed class MemberFaults(FaultContext context)
         await refusal.HealAfterAsync(context.OutageAsync(site));
         context.World.Log(client.Name, "can connect to all members again");
         await Servers.RejoinAsync();
+    }
+
+    private async Task FreezeAsync(string member, string site)
+    {
+        context.Log(member, "frozen: its process hangs, but its machine responds to TCP");
+        Servers.Freeze(member);
+        if (Servers.Names.Count == 1)
+        {
+            await context.OutageAsync(site);
+            await Servers.RejoinAsync();
+        }
+
+        await context.WriteSomeAsync(site);
     }
 
     private async Task PartitionAsync(string member, string site)

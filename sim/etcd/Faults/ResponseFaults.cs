@@ -1,4 +1,5 @@
 using Vigil.Sim.Engine;
+using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Etcd;
 
@@ -88,7 +89,7 @@ internal sealed class ResponseFaults(FaultContext context)
         if (context.Choose($"{site}.kind", kinds) == EtcdFaults.Crash && client.Machine.IsAlive)
         {
             context.Calls.Record(Situation.CrashedAfterWrite);
-            await context.CrashAsync(client, () => context.OutageAsync(site));
+            await context.StrikeAsync(Disturbances.Restart, client, () => context.OutageAsync(site));
         }
         else
         {

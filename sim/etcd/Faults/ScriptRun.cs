@@ -18,6 +18,7 @@ internal sealed class ScriptRun(FaultContext context)
         EtcdFaults.Disconnect, EtcdFaults.Disconnect, EtcdFaults.Compaction, EtcdFaults.Compaction, EtcdFaults.Restart,
         EtcdFaults.LeaseExpiry, EtcdFaults.LeaderChange, EtcdFaults.LaggingMember, EtcdFaults.LaggingMember,
         EtcdFaults.PartitionedMember, EtcdFaults.QuorumLoss, EtcdFaults.Restore, EtcdFaults.NoSpace,
+        EtcdFaults.FrozenMember,
     ];
 
     private readonly ConnectionFaults _connections = new(context);
@@ -28,17 +29,23 @@ internal sealed class ScriptRun(FaultContext context)
     public async Task RunAsync()
     {
         var responses = new ResponseFaults(context);
-        var messages = new MessageFaults(context);
-        responses.Start();
-        messages.Start();
+        var messages = context.World.Aiming is { } aiming ? new CallFaults(context, aiming) : null;
+        if (context.World.Aiming is not { IsSampled: false })
+        {
+            responses.Start();
+        }
+
+        messages?.Start();
         await PrefillAsync();
         await WaitForClientsAsync("etcd.start");
         var stepsPerFault = context.Choose("etcd.density", 2, 2, 4);
         while (context.StepsLeft > 0)
         {
             await context.FinishDeliveryAsync();
+            await (messages?.Aimed ?? Task.CompletedTask);
             var site = $"etcd.step{context.Position}";
-            if (!messages.IsAlone && context.OnceIn($"{site}.fault", stepsPerFault) && StartFault(site) is { } fault)
+            if (messages is not { IsAlone: true } && context.OnceIn($"{site}.fault", stepsPerFault)
+                && StartFault(site) is { } fault)
             {
                 await fault;
                 await WaitForClientsAsync(site);
@@ -51,7 +58,7 @@ internal sealed class ScriptRun(FaultContext context)
         }
 
         await responses.StopAsync();
-        await messages.StopAsync();
+        await (messages?.StopAsync() ?? Task.CompletedTask);
     }
 
     /// <summary>Sometimes delays the first requests, so that clients start with a store that has keys.</summary>

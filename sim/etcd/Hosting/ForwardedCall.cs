@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Globalization;
 using Grpc.Core;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
@@ -26,6 +27,7 @@ internal sealed class ForwardedCall(HttpContext http, Connection connection) : I
     /// <summary>Forwards the call until either side ends it.</summary>
     public async Task RunAsync()
     {
+        _call.Timeout = TimeoutOf($"{http.Request.Headers["grpc-timeout"]}");
         using var aborted = http.RequestAborted.Register(() => _call.CancelAtClient(Status.DefaultCancelled));
         using var responded = new CancellationTokenSource();
         var requests = ForwardRequestsAsync(responded.Token);
@@ -39,6 +41,19 @@ internal sealed class ForwardedCall(HttpContext http, Connection connection) : I
 
     /// <inheritdoc/>
     public void Broken(Status status) => _next.SetResult(Frame.Trailers(status, []));
+
+    /// <summary>Parses a number with the letter of its unit. Returns zero for any other text.</summary>
+    private static TimeSpan TimeoutOf(string header) =>
+        header is [.. var digits, var unit] && int.TryParse(digits, CultureInfo.InvariantCulture, out var count)
+            ? count * unit switch
+            {
+                'H' => TimeSpan.FromHours(1),
+                'M' => TimeSpan.FromMinutes(1),
+                'S' => TimeSpan.FromSeconds(1),
+                'm' => TimeSpan.FromMilliseconds(1),
+                _ => TimeSpan.Zero,
+            }
+            : TimeSpan.Zero;
 
     private static Metadata MetadataOf(HttpRequest request) =>
     [

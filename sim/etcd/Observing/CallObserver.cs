@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Grpc.Core;
 using Vigil.Api;
 using Vigil.Sim.Engine;
 using Vigil.Sim.Testing;
@@ -41,6 +42,9 @@ internal sealed class CallObserver
         }
     }
 
+    /// <summary>The TTLs and deadlines that the clients have used.</summary>
+    public ClientTimes Times { get; } = new();
+
     /// <summary>The virtual time at which a response last arrived at a client.</summary>
     public TimeSpan? DeliveredAt { get; private set; }
 
@@ -57,7 +61,7 @@ internal sealed class CallObserver
     public Action<ClientView, Exchange>? OnBacklog { get; set; }
 
     /// <summary>Called for each request, response and event.</summary>
-    public Action<ClientView, Exchange, MessageMoment>? OnMessage { get; set; }
+    public Action<CallMessage>? OnMessage { get; set; }
 
     /// <summary>Adds the calls that fail without a connection to the trace, because no message shows them.</summary>
     public void TraceRefusedCalls() => _world.Network.OnRefusedCall = (call, member) =>
@@ -137,15 +141,32 @@ internal sealed class CallObserver
             ObserveRequest(client, call);
         }
 
+        Frame? request = null;
         call.Requests.OnSent += frame => Announce(frame, MessageMoment.BeforeRequest);
         call.Responses.OnSent += frame => Announce(frame, MessageMoment.BeforeResponse);
         call.Responses.OnDelivered += frame => Announce(frame, MessageMoment.AfterResponse);
 
         void Announce(Frame frame, MessageMoment moment)
         {
-            if (frame.Kind is FrameKind.Message or FrameKind.Trailers)
+            if (frame.Kind is not (FrameKind.Message or FrameKind.Trailers))
             {
-                OnMessage?.Invoke(client, call, moment);
+                return;
+            }
+
+            if (moment == MessageMoment.BeforeRequest)
+            {
+                request = frame;
+                Times.AddDeadline(call.Timeout);
+            }
+            else if (moment == MessageMoment.BeforeResponse)
+            {
+                var isAccepted = frame.Kind == FrameKind.Message || frame.Status.StatusCode == StatusCode.OK;
+                Expectations.CountResponse(call.Method, isAccepted);
+            }
+
+            if (request is { } sent)
+            {
+                OnMessage?.Invoke(new CallMessage(client, call, moment, sent, frame));
             }
         }
     }
@@ -157,6 +178,7 @@ internal sealed class CallObserver
         {
             request ??= EtcdMessages.Decode(call.Method, isRequest: true, frame);
             Expectations.Use(EtcdMessages.RangesOf(request));
+            Times.AddTtl((request as LeaseGrantRequest)?.TTL ?? 0);
         };
         (byte[]? Payload, IMessage? Message) lastResponse = default;
         call.Responses.OnSent = frame => Respond(client, call, request, DecodeResponse(frame));

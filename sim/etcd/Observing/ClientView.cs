@@ -13,6 +13,10 @@ internal sealed class ClientView(SimMachine machine)
 
     public string Name => machine.Name;
 
+    /// <summary>Whether the client's program is running, and has not returned.</summary>
+    public bool IsAtWork =>
+        machine is { IsAlive: true, IsPaused: false, IsStopping: false, Completion.IsCompleted: false };
+
     /// <summary>The member of the last call; null before the first call.</summary>
     public string? LastMember { get; set; }
 

@@ -14,6 +14,10 @@ internal static class EtcdMessages
     /// <summary>Whether the calls of a method never change the store.</summary>
     public static bool OnlyReads(string method) => method is WatchMethod or "/etcdserverpb.KV/Range";
 
+    /// <summary>Whether the calls of a method can write keys.</summary>
+    public static bool WritesKeys(string method) =>
+        method[(method.LastIndexOf('/') + 1)..] is "Put" or "DeleteRange" or "Txn" or "Lock" or "Campaign";
+
     /// <summary>Lists the keys and ranges that a request reads, writes or watches.</summary>
     public static IEnumerable<Model.KeyRange> RangesOf(IMessage? request) => request switch
     {

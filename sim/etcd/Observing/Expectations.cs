@@ -3,16 +3,14 @@ using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Etcd;
 
-/// <summary>Notes what a test must do in some execution, so that a pass that checked nothing is incomplete.</summary>
+/// <summary>Notes what a test must do in some execution, so that a test that checked nothing fails.</summary>
 internal sealed class Expectations(SimWorld world)
 {
     private const string NoFault = "no fault was injected; await etcd.RunAsync while a client is running, or set "
         + "Faults = EtcdFaults.None if the test needs no faults";
 
-    private const string FaultsAreOff =
-        "the faults CrashAnywhere, Pause and HalfOpen are off; set Faults = EtcdFaults.Recommended";
-
-    private const EtcdFaults Stronger = EtcdFaults.Recommended & ~EtcdFaults.All;
+    private const string AllRejected = "etcd rejected every call of the clients; correct their requests";
+    private const string WritesRejected = "etcd rejected every write of the clients; correct their requests";
 
     private readonly HashSet<KeyRange> _used = [];
     private readonly List<(Blob[] Keys, string Advice)> _unused = [];
@@ -29,14 +27,19 @@ internal sealed class Expectations(SimWorld world)
     /// <summary>Counts an injected fault.</summary>
     public void CountFault() => world.Tally.Expected.Add(NoFault, 1);
 
-    /// <summary>Expects some client to use a key of a generated script, and reports the faults that are off.</summary>
-    public void BeginScript(ScriptData? data, EtcdFaults enabled)
+    /// <summary>Counts a response, so that the test fails if all calls or all writes are rejected.</summary>
+    public void CountResponse(string method, bool isAccepted)
     {
-        if (enabled != EtcdFaults.None && (enabled & Stronger) == EtcdFaults.None)
+        world.Tally.Expected.Add(AllRejected, isAccepted ? 1 : 0);
+        if (EtcdMessages.WritesKeys(method))
         {
-            world.Tally.Advice.Add(FaultsAreOff, 1);
+            world.Tally.Expected.Add(WritesRejected, isAccepted ? 1 : 0);
         }
+    }
 
+    /// <summary>Expects some client to use a key of a generated script.</summary>
+    public void BeginScript(ScriptData? data)
+    {
         if (data is not null)
         {
             var advice = $"no client read, wrote or watched a generated key, such as \"{data.Keys[0]}\"; "

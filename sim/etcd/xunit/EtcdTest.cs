@@ -38,7 +38,7 @@ internal sealed class EtcdTest
         };
         _options.Validate();
         CanUseMachines = OperatingSystem.IsLinux() && CoyoteSearch.For(_attribute.Strategy) is null;
-        if (_attribute.Executions < 1)
+        if (_attribute.Executions < 0)
         {
             throw new ArgumentException($"Executions is {_attribute.Executions}. Set it to at least 1.");
         }
@@ -56,6 +56,11 @@ internal sealed class EtcdTest
 
     /// <summary>False to stay in fast mode, as a test does where machines aren't supported.</summary>
     public bool CanUseMachines { get; init; }
+
+    /// <summary>The number of executions; null to derive it from the pairs of calls and faults.</summary>
+    private int? Executions => _attribute.Executions > 0 ? _attribute.Executions
+        : _options.Faults == EtcdFaults.None ? FaultPairs.MinSamples
+        : null;
 
     /// <summary>Runs all executions, or one execution in the worker process of simulated machines.</summary>
     /// <returns>The summary of a test that passed.</returns>
@@ -158,16 +163,16 @@ internal sealed class EtcdTest
         var options = new SimulationOptions
         {
             Seed = _attribute.Seed,
-            Executions = _attribute.Executions,
+            GivenExecutions = Executions,
             Strategy = _attribute.Strategy,
             CreateSearch = CoyoteSearch.For(_attribute.Strategy),
             StepsMax = MaxSteps,
             ShrinkExecutionsMax = MaxShrinkExecutions,
         };
         return Testing.Simulation.Check(RunAsync, options, Name, settings, _method) is { } result
-            ? $"{Name}: {result.Executions:n0} executions; {string.Join("; ", result.Faults.Describe())}"
-                + result.Warnings
-            : $"{Name} passes with this schedule.";
+            ? $"{Name}: {result.Executions:n0} executions; "
+                + string.Join("; ", result.Pairs.Concat(result.Faults.Describe())) + result.Warnings
+            : $"{Name} passes with this schedule, and in a new search.";
     }
 
     /// <summary>Runs all executions in a worker process with simulated machines.</summary>
@@ -176,7 +181,7 @@ internal sealed class EtcdTest
         var options = new ScheduleOptions
         {
             Seed = _attribute.Seed,
-            Executions = _attribute.Executions,
+            GivenExecutions = Executions,
             Strategy = _attribute.Strategy,
             Escalates = false,
             ShrinkTime = TimeSpan.FromSeconds(30),

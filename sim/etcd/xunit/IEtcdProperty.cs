@@ -7,7 +7,7 @@ namespace Vigil.Sim.Etcd;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IEtcdProperty
 {
-    /// <summary>Gets the number of members.</summary>
+    /// <summary>Gets the number of members, or 0 for both 1 and 3.</summary>
     int Members { get; }
 
     /// <summary>Gets a value indicating whether the clients start on simulated machines.</summary>
@@ -22,7 +22,7 @@ public interface IEtcdProperty
     /// <summary>Gets the virtual time that clients get to recover, in seconds.</summary>
     int SettleSeconds { get; }
 
-    /// <summary>Gets the number of executions.</summary>
+    /// <summary>Gets the number of executions, or 0 for the default.</summary>
     int Executions { get; }
 
     /// <summary>Gets the seed of the first execution.</summary>

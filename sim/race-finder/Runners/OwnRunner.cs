@@ -82,7 +82,8 @@ internal sealed class OwnRunner(IReadOnlyList<Type> types, Dictionary<string, st
     private TestCase CaseOf(Type type, MethodInfo method, object?[] row)
     {
         var run = new Lazy<OwnRun>(() => new OwnRun(type, method, types, parameters), isThreadSafe: false);
-        return new TestCase(type, method, () => run.Value.RunAsync(TestCase.TakesWorld(method) ? [null] : row))
+        row = TestCase.TakesWorld(method) ? TestCase.Placeholders(method) : row;
+        return new TestCase(type, method, () => run.Value.RunAsync(row))
         {
             Arguments = row,
             IgnoredRetry = Find(method, Role.Retry) ?? Find(type, Role.Retry),

@@ -21,9 +21,13 @@ internal sealed record TestCase(Type Type, MethodInfo Method, Func<Task> RunAsyn
     /// <summary>Its categories and other traits, by the names that filters know.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Traits { get; init; } = [];
 
-    /// <summary>
-    /// Whether a test starts simulated machines. Its framework passes null, which becomes the world of each execution.
-    /// </summary>
+    /// <summary>Whether a test starts simulated machines, and gets its arguments from the search.</summary>
     public static bool TakesWorld(MethodInfo method) =>
-        method.GetParameters() is [var only] && only.ParameterType == typeof(SimWorld);
+        (method.GetParameters() is [var only] && only.ParameterType == typeof(SimWorld))
+        || ArgumentSourceAttribute.Of(method) is not null;
+
+    /// <summary>The arguments that the framework passes to such a test. Each execution replaces them.</summary>
+    public static object?[] Placeholders(MethodInfo method) => Array.ConvertAll(
+        method.GetParameters(),
+        static one => one.ParameterType.IsValueType ? Activator.CreateInstance(one.ParameterType) : null);
 }

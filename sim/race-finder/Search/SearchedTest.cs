@@ -73,6 +73,11 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find)
             ControlledThreads.Machines?.Attach(world);
             var test = find();
             ControlledThreads.TestMethod = test.Method;
+            if (ArgumentSourceAttribute.Of(test.Method) is { } source)
+            {
+                ControlledThreads.Arguments = await source.CreateAsync(ControlledThreads.TakeWorld(), test.Method);
+            }
+
             using var scope = AssemblyLoadContext.EnterContextualReflection(test.Type.Assembly);
             var running = await Task.Factory.StartNew(
                 () => ControlledThreads.Test = test.RunAsync(),

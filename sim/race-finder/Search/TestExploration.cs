@@ -38,7 +38,7 @@ internal sealed class TestExploration(WorkerRequest request, SearchedTest test, 
         var options = test.Limits with
         {
             Seed = request.Seed,
-            Executions = request.Executions ?? Escalation.ExecutionsDefault,
+            GivenExecutions = request.Executions,
             Time = request.Time,
             Strategy = request.Strategy,
             OnProgress = Progress,
@@ -106,6 +106,7 @@ internal sealed class TestExploration(WorkerRequest request, SearchedTest test, 
             Explored = string.Join(
                 "; ",
                 [
+                    .. result.Pairs,
                     .. result.Faults.Describe(),
                     .. escalation?.Points.Describe() ?? [],
                     .. _pairs?.Describe() ?? [],
@@ -163,7 +164,8 @@ internal sealed class TestExploration(WorkerRequest request, SearchedTest test, 
 
     /// <summary>The seed of the search determines the pairs, so their failures need all earlier executions.</summary>
     private bool FollowsFromSeed(SimulationFailure failure, Escalation? escalation) =>
-        !(failure.Execution <= _pairs?.Executions) && (escalation?.FollowsFromSeed ?? failure.FollowsFromSeed);
+        !(failure.Execution <= _pairs?.Executions) && failure.Report?.Aiming is null
+        && (escalation?.FollowsFromSeed ?? failure.FollowsFromSeed);
 
     /// <summary>Whether an execution used up its steps without waiting long in virtual time.</summary>
     private static bool IsAtStepLimit(TestReport? report) =>
@@ -249,7 +251,7 @@ internal sealed class TestExploration(WorkerRequest request, SearchedTest test, 
 
         var mutations = _pairs?.Mutate();
         var begin = TimeProvider.System.GetTimestamp();
-        for (var done = 0; done < (request.Executions ?? escalation.Worthwhile) && !IsSequential(); done++)
+        for (var done = 0; !IsComplete(done); done++)
         {
             var seed = unchecked(options.Seed + (ulong)done);
             var mutation = !escalation.FollowsFromSeed && done % ExecutionsPerMutation == 0 ? mutations : null;
@@ -257,7 +259,7 @@ internal sealed class TestExploration(WorkerRequest request, SearchedTest test, 
                 ? (test.Basis() with { Focus = request.FirstUse.ToHashSet() }, new PausingChooser(seed))
                 : mutation?.Begin(seed) ?? escalation.Begin(seed);
             ControlledThreads.Plan = plan with { Start = SearchedTest.Soon() };
-            var report = tally.Run(chooser, seed);
+            var report = tally.Run(chooser, seed, aims: true);
             if (report.Broken is not null)
             {
                 return;
@@ -272,14 +274,19 @@ internal sealed class TestExploration(WorkerRequest request, SearchedTest test, 
                 mutation.End(ControlledThreads.Scenario?.Inputs.All ?? []);
             }
 
-            if (TimeProvider.System.GetElapsedTime(begin) >= options.Time || isPastDeadline())
+            // The pairs of calls and faults determine their own budget, on a computer of any speed.
+            var hasLimit = !(request.HasDefaultTime && tally.Pairs.IsUsed);
+            if ((hasLimit && TimeProvider.System.GetElapsedTime(begin) >= options.Time) || isPastDeadline())
             {
                 _isOutOfTime = true;
                 return;
             }
         }
 
-        bool IsSequential() => request.FirstUse.Count == 0 && escalation.IsSequential;
+        bool IsComplete(int done) => (request.FirstUse.Count == 0 && escalation.IsSequential && !tally.Pairs.IsUsed)
+            || (request.Executions is { } count ? done >= count
+                : tally.Pairs.IsUsed ? tally.Pairs.IsComplete
+                : done >= escalation.Worthwhile);
     }
 
     /// <summary>Runs each seed once for its trace, and does not stop at failures.</summary>

@@ -51,6 +51,9 @@ internal sealed class ControlledThreads : IThreads
     /// <summary>The method of the test.</summary>
     public static MethodInfo? TestMethod { get; set; }
 
+    /// <summary>The arguments from an <see cref="ArgumentSourceAttribute"/>; null if the test has none.</summary>
+    public static object?[]? Arguments { get; set; }
+
     /// <summary>The task of the test in the current execution, with its set-up; null until there is one.</summary>
     public static Task? Test { get; set; }
 
@@ -87,6 +90,9 @@ internal sealed class ControlledThreads : IThreads
 
         return Machines?.World ?? throw new InvalidOperationException("This process has no simulated machines.");
     }
+
+    /// <summary>The arguments of the test in the current execution, if it starts machines.</summary>
+    public static object?[] TakeArguments() => Arguments ?? [TakeWorld()];
 
     /// <summary>Ends the execution because the test needs Linux. Returns the exception to throw.</summary>
     /// <param name="feature">The feature that the test uses.</param>
@@ -139,7 +145,7 @@ internal sealed class ControlledThreads : IThreads
         }
 
         OnExecution?.Invoke();
-        (Test, TestBody) = (null, null);
+        (Test, TestBody, Arguments) = (null, null, null);
         TaskExceptions.Forget();
         ThreadPoolInternals.Reset();
         TestOutput.Begin(isKept: OnTrace is not null);

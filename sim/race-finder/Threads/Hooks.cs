@@ -291,9 +291,9 @@ internal sealed class Hooks(
 
     public override int Invoking(object method, object?[]? arguments) => !IsTest(method) ? Passes : Do(_ =>
     {
-        if (arguments is [_] && TestCase.TakesWorld((MethodInfo)method))
+        if (arguments is not null && TestCase.TakesWorld((MethodInfo)method))
         {
-            arguments[0] = ControlledThreads.TakeWorld();
+            ControlledThreads.TakeArguments().CopyTo(arguments, 0);
         }
 
         scheduler.Observer?.TestBegins();

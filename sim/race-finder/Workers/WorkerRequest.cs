@@ -19,6 +19,9 @@ internal sealed record WorkerRequest(string Assembly)
     /// <summary>The real time after which the search stops; null for no limit.</summary>
     public TimeSpan? Time { get; init; }
 
+    /// <summary>Whether the caller has set no time for the search.</summary>
+    public bool HasDefaultTime { get; init; }
+
     /// <inheritdoc cref="ScheduleOptions.TimeLeft"/>
     public TimeSpan? TimeLeft { get; init; }
 

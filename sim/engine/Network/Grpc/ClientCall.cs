@@ -70,6 +70,7 @@ internal sealed class ClientCall<TRequest, TResponse>
         }
         else if (left < MaxDeadline)
         {
+            _exchange.Timeout = left;
             _deadline = clock.CreateTimer(_ => GiveUp(OutOfTime), null, left, Timeout.InfiniteTimeSpan);
         }
     }
