@@ -150,6 +150,7 @@ internal static class Program
         var copies = new InstrumentedCopies(folder, tellsAll)
         {
             Check = request.HasMachines ? PackagePatches.Check : null,
+            Isolated = request is { HasMachines: true, Omission: Omission.None } ? new(request.Assembly) : null,
         };
         var own = Path.GetFileNameWithoutExtension(request.Assembly);
         var lasting = request.ResetsStatics ? new TestLoadContext(request.Assembly, copies, IsInstrumented) : null;

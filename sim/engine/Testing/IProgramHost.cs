@@ -24,6 +24,9 @@ internal interface IProgramHost
     /// </summary>
     int ExitCodeOf(SimMachine machine);
 
+    /// <summary>Runs code of the test between two steps, with the test's static fields.</summary>
+    void RunAsTest(Action code);
+
     /// <summary>The name of the machine that has an address; null for none.</summary>
     string? NameOf(IPAddress address);
 

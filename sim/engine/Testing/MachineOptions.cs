@@ -48,9 +48,20 @@ public sealed record MachineOptions
     /// <summary>Gets what a power cut can do to unsynced files. The default is <see cref="DiskModel.Linux"/>.</summary>
     public DiskModel Disk { get; init; }
 
-    /// <summary>
-    /// Gets the absolute paths that are redirected to the machine's disk, so that the real files stay unchanged.
-    /// </summary>
+    /// <summary>Gets a value indicating whether the machine uses the static fields of the test.</summary>
+    /// <remarks>
+    /// By default, each start of the program has its own static fields. Shared fields keep their values across restarts
+    /// and executions. In fast mode, all machines share static fields.
+    /// </remarks>
+    public bool SharesStatics { get; init; }
+
+    /// <summary>Gets the absolute paths at which the machine changes the real files, which others can read.</summary>
+    /// <remarks>
+    /// By default, each file that the machine changes is on its own disk. Disk faults don't affect shared paths.
+    /// </remarks>
+    public IReadOnlyList<string> SharedPaths { get; init; } = [];
+
+    /// <summary>Gets the absolute paths that exist on the machine's disk, in place of any real files.</summary>
     /// <remarks>
     /// A mounted directory is initially empty. A mounted file starts as a copy of the real file, if one exists. A path
     /// that does not exist is treated as a file if it has an extension. To mount such a path as a directory, end it

@@ -53,8 +53,8 @@ public sealed class MachineProcess : ISpawner, IEntropy
     /// <param name="program">The program's assembly.</param>
     /// <param name="arguments">The command-line arguments.</param>
     /// <param name="hasOwnStatics">
-    /// <see langword="true"/> to reload the program and its packages, so that this run has its own static fields. The
-    /// static fields of .NET and ASP.NET Core remain shared. The code is compiled again, which is much slower.
+    /// <see langword="true"/> to reload the program and all its packages, so that even the packages of the platform,
+    /// such as EF Core, have new static fields. The code is compiled again, which is much slower.
     /// </param>
     /// <returns>The exit code of the program.</returns>
     /// <exception cref="ArgumentException">The assembly has no entry point.</exception>

@@ -116,9 +116,7 @@ public sealed class SimMachine
     internal SimProcess Process { get; private set; }
 
     /// <summary>Returns the path at which the test can access one of the machine's files.</summary>
-    /// <param name="path">
-    /// The path that the program uses: a relative path, or a path in <see cref="MachineOptions.Mounts"/>.
-    /// </param>
+    /// <param name="path">The path that the program uses. An unchanged real file keeps its path.</param>
     /// <exception cref="InvalidOperationException">The test runs in fast mode.</exception>
     public string PathOf(string path) => _world.HostFor(nameof(PathOf)).PathOf(this, path);
 

@@ -105,7 +105,7 @@ public sealed class SimWorld
         ArgumentNullException.ThrowIfNull(options);
         ArgumentOutOfRangeException.ThrowIfLessThan(options.RestartDelay, TimeSpan.Zero, nameof(options));
         var machine = Start(name, drift: 0, main, options);
-        if (options.Mounts.Count > 0)
+        if (options.Mounts.Count + options.SharedPaths.Count > 0)
         {
             // Creates the disk now, so that the test gets the exception for an invalid mount.
             HostFor(nameof(options.Mounts)).FolderOf(machine);
@@ -329,6 +329,20 @@ public sealed class SimWorld
     /// <summary>Checks all invariants.</summary>
     internal void CheckLaws()
     {
+        if (Host is { } host && _laws.Count > 0)
+        {
+            host.RunAsTest(CheckEachLaw);
+        }
+        else
+        {
+            CheckEachLaw();
+        }
+    }
+
+    internal void Break(Broken broken) => _onBroken(broken);
+
+    private void CheckEachLaw()
+    {
         foreach (var (law, holds) in _laws)
         {
             if (!holds())
@@ -337,8 +351,6 @@ public sealed class SimWorld
             }
         }
     }
-
-    internal void Break(Broken broken) => _onBroken(broken);
 
     private static Func<MachineProcess, Task> AsAsync(Action<MachineProcess> main) => process =>
     {

@@ -25,12 +25,16 @@ internal sealed class InstrumentedCopies(string folder, bool tellsAll)
     /// <summary>Gets the path of each assembly before its first use, and throws if it can't be used.</summary>
     public Action<string>? Check { get; init; }
 
+    /// <summary>The assemblies whose static fields each simulated process has for itself; null for none.</summary>
+    public IsolatedAssemblies? Isolated { get; init; }
+
     /// <summary>
     /// The path of an assembly's copy; that of the assembly, with a note, if it can't be instrumented.
     /// </summary>
     /// <param name="file">The path of the assembly.</param>
     /// <param name="owner">Whose code it is.</param>
-    public string Of(string file, CodeOwner owner)
+    /// <param name="reportsUses">False if the copy only isolates static fields.</param>
+    public string Of(string file, CodeOwner owner, bool reportsUses)
     {
         lock (_loaded)
         {
@@ -39,7 +43,7 @@ internal sealed class InstrumentedCopies(string folder, bool tellsAll)
                 Check?.Invoke(file);
                 try
                 {
-                    copy = Load(new FileInfo(file), owner);
+                    copy = Load(new FileInfo(file), owner, reportsUses);
                 }
                 catch (Exception failure) when (failure is NotSupportedException or ModuleWriterException
                     or BadImageFormatException)
@@ -55,7 +59,7 @@ internal sealed class InstrumentedCopies(string folder, bool tellsAll)
         }
     }
 
-    private string Load(FileInfo file, CodeOwner owner)
+    private string Load(FileInfo file, CodeOwner owner, bool reportsUses)
     {
         if (file.Length > MaxMegabytes << 20)
         {
@@ -64,15 +68,17 @@ internal sealed class InstrumentedCopies(string folder, bool tellsAll)
 
         var name = Path.GetFileNameWithoutExtension(file.Name);
         var first = SharedUses.FirstOf(name);
+        var isolates = Isolated?.Contains(name) == true;
+        var changes = new Rewriting(reportsUses, tellsAll, isolates && Isolated is { } all ? all.Contains : null);
         var version = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(
-            $"{file.FullName} {file.Length} {file.LastWriteTimeUtc.Ticks} {first} {owner} "
+            $"{file.FullName} {file.Length} {file.LastWriteTimeUtc.Ticks} {first} {owner} {reportsUses} {isolates} "
             + $"{typeof(InstrumentedCopies).Module.ModuleVersionId} {(tellsAll ? InstrumentedCode.All : "")}")))[..12];
         var stem = $".{name}.{Mark}.{version}";
         var path = Path.Combine(folder, stem);
         if (!File.Exists($"{path}.il"))
         {
             var (assembly, symbols, uses) =
-                SharedUseWriter.Rewrite(file.FullName, first, $"{stem}.pdb", owner, tellsAll, References);
+                SharedUseWriter.Rewrite(file.FullName, first, $"{stem}.pdb", owner, changes, References);
             (string, byte[])[] files = [("uses", SharedUses.Write(uses)), ("pdb", symbols), ("il", assembly)];
             try
             {

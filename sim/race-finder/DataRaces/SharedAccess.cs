@@ -21,6 +21,16 @@ public static class SharedAccess
     public static void Before(object? owner, int use) =>
         (Controller.Current as Hooks)?.Using(owner, SharedUses.Find(use));
 
+    /// <summary>Called before code uses the static fields of a class, in a test with simulated machines.</summary>
+    /// <param name="type">The class.</param>
+    /// <param name="read">
+    /// The name of the field that code of the test assembly reads; otherwise, <see langword="null"/>.
+    /// </param>
+    /// <param name="takesAddress">Whether the code takes the address of a field.</param>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public static void UsingStatics(RuntimeTypeHandle type, string? read, bool takesAddress) =>
+        StaticFields.Use(type, read, takesAddress);
+
     /// <summary>Called with the task of a database command that has just been started.</summary>
     /// <param name="task">The task.</param>
     /// <returns>A task of the same type and with the same result, which may complete later.</returns>
@@ -56,7 +66,7 @@ public static class SharedAccess
     /// <summary>Called before SQLite opens a database.</summary>
     /// <param name="name">The file name or URI.</param>
     /// <param name="flags">The flags of <c>sqlite3_open_v2</c>.</param>
-    /// <returns>The name to open, which differs for a file in a mount.</returns>
+    /// <returns>The name to open, which differs for a file that is redirected to the machine's disk.</returns>
     public static string OpensDatabase(string name, int flags)
     {
         var located = name;

@@ -6,6 +6,14 @@ using Vigil.Sim.Control.Races;
 
 namespace Vigil.Sim.RaceFinder;
 
+/// <summary>The changes in the copy of an assembly.</summary>
+/// <param name="ReportsUses">Whether the copy reports its shared-memory accesses.</param>
+/// <param name="TellsAll">Whether it also reports operations that don't report what they touch.</param>
+/// <param name="IsIsolated">
+/// Returns whether each process has its own static fields of an assembly; null to leave static fields alone.
+/// </param>
+internal sealed record Rewriting(bool ReportsUses, bool TellsAll, Func<string, bool>? IsIsolated);
+
 /// <summary>
 /// Writes a copy of an assembly that calls <see cref="SharedAccess"/> before it uses what threads may share.
 /// </summary>
@@ -52,12 +60,12 @@ internal sealed class SharedUseWriter
     /// <param name="first">The number of its first use.</param>
     /// <param name="symbolsName">The name of the file that its symbols will be in.</param>
     /// <param name="owner">Whose code it is.</param>
-    /// <param name="tellsAll">True to also report operations that don't report what they touch.</param>
+    /// <param name="changes">What the copy reports.</param>
     /// <param name="references">Opens the assemblies that it references.</param>
     /// <returns>The instrumented assembly, its symbols unless it contains them or has none, and its uses.</returns>
     /// <exception cref="NotSupportedException">The assembly contains native code.</exception>
     public static (byte[] Assembly, byte[] Symbols, IReadOnlyList<SharedUse> Uses) Rewrite(
-        string path, int first, string symbolsName, CodeOwner owner, bool tellsAll, ReferenceResolver references)
+        string path, int first, string symbolsName, CodeOwner owner, Rewriting changes, ReferenceResolver references)
     {
         using var module = ModuleDefMD.Load(path, references.CreateContext());
         var isPrecompiled = module.Metadata.ImageCor20Header.ManagedNativeHeader.Size > 0;
@@ -68,14 +76,22 @@ internal sealed class SharedUseWriter
 
         // Otherwise, the state machine of each async method is found by a linear search.
         module.EnableTypeDefFindCache = true;
-        var writer = new SharedUseWriter(module, first, owner, tellsAll);
+        var writer = new SharedUseWriter(module, first, owner, changes.TellsAll);
         var methods = module.GetTypes().Where(static type => type.FullName != SharedFields.ReferenceCell)
-            .SelectMany(static type => type.Methods);
-        foreach (var method in methods.Where(static one => one.HasBody))
+            .SelectMany(static type => type.Methods).Where(static one => one.HasBody).ToList();
+
+        // A finder reads the methods that its method calls, so all finders are created before any method changes.
+        foreach (var (method, finder) in changes.ReportsUses ? methods.ConvertAll(writer.Prepare) : [])
         {
-            writer.Rewrite(method);
-            LeaveOutConstants(method.Body.PdbMethod?.Scope);
+            writer.Rewrite(method, finder);
         }
+
+        if (changes.IsIsolated is { } isIsolated)
+        {
+            StaticsWriter.Rewrite(module, isIsolated, namesReads: owner == CodeOwner.Tests);
+        }
+
+        methods.ForEach(static method => LeaveOutConstants(method.Body.PdbMethod?.Scope));
 
         var (assembly, symbols) = (new MemoryStream(), new MemoryStream());
         var options = new ModuleWriterOptions(module)
@@ -110,21 +126,24 @@ internal sealed class SharedUseWriter
         }
     }
 
-    private void Rewrite(MethodDef method)
+    private (MethodDef Method, AccessFinder Finder) Prepare(MethodDef method)
+    {
+        // The symbols of awaits are read on first use, by offsets that are about to change.
+        _ = method.CustomDebugInfos;
+        method.Body.SimplifyMacros(method.Parameters);
+        return (method, new AccessFinder(method, _owner, _readOnly, _addresses));
+    }
+
+    private void Rewrite(MethodDef method, AccessFinder finder)
     {
         var body = method.Body;
 
         // Otherwise, the test's frames in a report would depend on when the JIT compiler optimizes them away.
         method.IsNoInlining |= _owner == CodeOwner.Tests;
-
-        // The symbols of awaits are read on first use, by offsets that are about to change.
-        _ = method.CustomDebugInfos;
-        body.SimplifyMacros(method.Parameters);
         body.KeepOldMaxStack = false;
         var where = CodeName.Of(method.DeclaringType, method.Name);
         var line = "";
         var outside = _outside?.Of(method);
-        var finder = new AccessFinder(method, _owner, _readOnly, _addresses);
         var hasMarkers = _owner == CodeOwner.Project && outside is null;
         List<Local> spare = [];
         var all = body.Instructions;
@@ -177,7 +196,7 @@ internal sealed class SharedUseWriter
     }
 
     /// <summary>The prefixes of the instruction at an index.</summary>
-    private static Code[] PrefixesOf(IList<Instruction> all, int index)
+    internal static Code[] PrefixesOf(IList<Instruction> all, int index)
     {
         Code[] prefixes = [];
         for (var i = index - 1; i >= 0 && all[i].OpCode.OpCodeType == OpCodeType.Prefix; i--)

@@ -36,7 +36,7 @@ internal sealed unsafe class FileCalls(ThreadScheduler scheduler, MachineHost ho
 
     /// <summary>Answers a call; null leaves it to the system.</summary>
     /// <remarks>Mounts also apply after the verdict, while the threads of machines run their cleanup code.</remarks>
-    public long? Call(ControlledThread me, FileCall call) => host.Current?.Disk.Mounts is { IsEmpty: false } mounts
+    public long? Call(ControlledThread me, FileCall call) => host.Current?.Disk.Mounts is { } mounts
         ? mounts.Redirect(call, redirected => Simulate(me, redirected))
         : Simulate(me, call);
 
@@ -59,7 +59,6 @@ internal sealed unsafe class FileCalls(ThreadScheduler scheduler, MachineHost ho
             return disk is null ? null : ReportSpace(disk.Image, new Span<long>((void*)call.B, 3));
         }
 
-        ReportOutsideChanges(call, path);
         if (scheduler.IsOver || call.IsDurable || disk is null)
         {
             return null;
@@ -72,18 +71,6 @@ internal sealed unsafe class FileCalls(ThreadScheduler scheduler, MachineHost ho
         }
 
         return Change(me, disk, call, disk.NameOf(path) ?? "");
-    }
-
-    private void ReportOutsideChanges(FileCall call, string path)
-    {
-        if (host.Current is { Disk: var own })
-        {
-            string[] paths = call.Name == "Rename" ? [path, call.SecondPath] : [path];
-            foreach (var outside in paths.Where(one => own.NameOf(one) is null))
-            {
-                OutsideChanges.Report(own.Machine.Name, call, outside);
-            }
-        }
     }
 
     private long? Change(ControlledThread me, MachineDisk disk, FileCall call, string firstName)

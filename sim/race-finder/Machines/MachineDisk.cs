@@ -24,7 +24,7 @@ internal sealed class MachineDisk(SimMachine machine, string folder, DateTimeOff
     private readonly Dictionary<string, DateTime> _writeTimes = new(StringComparer.Ordinal);
 
     /// <summary>The absolute paths that are in the folder.</summary>
-    public Mounts Mounts { get; } = new(machine.Options.Mounts, folder);
+    public Mounts Mounts { get; } = new(machine.Options, folder);
 
     /// <summary>The machine.</summary>
     public SimMachine Machine => machine;

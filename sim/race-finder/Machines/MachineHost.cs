@@ -16,7 +16,6 @@ internal sealed class MachineHost : IProgramHost, IDisposable
 {
     private readonly ThreadScheduler _scheduler;
     private readonly SocketCalls _sockets;
-    private readonly TypeInitializers _initializers;
     private readonly KilledThreads _threads;
     private readonly Registrations _registrations = new();
     private readonly Dictionary<SimProcess, MachineState> _states = [];
@@ -31,7 +30,7 @@ internal sealed class MachineHost : IProgramHost, IDisposable
     public MachineHost(
         ThreadScheduler scheduler, SocketCalls sockets, TypeInitializers initializers, ExecutionPlan plan)
     {
-        (_scheduler, _sockets, _initializers) = (scheduler, sockets, initializers);
+        (_scheduler, _sockets, Initializers) = (scheduler, sockets, initializers);
         _threads = new KilledThreads(scheduler);
         Files = new FileCalls(scheduler, this);
         Triggers = new FaultTriggers(scheduler, this, plan);
@@ -50,6 +49,9 @@ internal sealed class MachineHost : IProgramHost, IDisposable
 
     /// <summary>The process to which the current execution context belongs.</summary>
     public AsyncLocal<SimProcess?> Owner { get; } = new();
+
+    /// <summary>The running class constructors.</summary>
+    public TypeInitializers Initializers { get; }
 
     /// <summary>Answers the calls of files.</summary>
     public FileCalls Files { get; }
@@ -90,6 +92,7 @@ internal sealed class MachineHost : IProgramHost, IDisposable
 
         SocketInternals.ForgetLookups();
         Current = next;
+        StaticFields.Enter(next?.Statics ?? StaticOwner.Test);
     }
 
     /// <summary>Called at the end of each step, on its thread.</summary>
@@ -159,7 +162,7 @@ internal sealed class MachineHost : IProgramHost, IDisposable
     }
 
     /// <summary>Whether a thread may be made to wait where its code does not ask for that.</summary>
-    public bool MayWait(ControlledThread me) => !_scheduler.IsOver && !_initializers.IsRunning(me);
+    public bool MayWait(ControlledThread me) => !_scheduler.IsOver && !Initializers.IsRunning(me);
 
     /// <inheritdoc/>
     public Task<SimMachine> BeforeCallAsync(Func<SimMachine, bool> counts) => Triggers.BeforeCallAsync(counts);
@@ -226,6 +229,21 @@ internal sealed class MachineHost : IProgramHost, IDisposable
     });
 
     /// <inheritdoc/>
+    public void RunAsTest(Action code)
+    {
+        var running = StaticFields.Current;
+        StaticFields.Enter(StaticOwner.Test);
+        try
+        {
+            code();
+        }
+        finally
+        {
+            StaticFields.Enter(running);
+        }
+    }
+
+    /// <inheritdoc/>
     public string? NameOf(IPAddress address) => _sockets.Network.HostOf(address);
 
     /// <inheritdoc/>
@@ -264,6 +282,7 @@ internal sealed class MachineHost : IProgramHost, IDisposable
     public void Dispose()
     {
         Enter(process: null);
+        StaticFields.ForgetMachines();
         _sockets.CloseAll();
         foreach (var state in _states.Values)
         {

@@ -23,6 +23,10 @@ internal sealed class MachineState(SimMachine machine, MachineDisk disk)
     /// <summary>What ends with the process.</summary>
     public ProcessResources Resources { get; } = new();
 
+    /// <summary>Whose static fields the process uses.</summary>
+    public StaticOwner Statics { get; } =
+        machine.Options.SharesStatics ? StaticOwner.Test : new StaticOwner($"The machine {machine.Name}");
+
     /// <summary>The machine.</summary>
     public SimMachine Machine => machine;
 

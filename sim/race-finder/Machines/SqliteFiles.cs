@@ -1,6 +1,6 @@
 namespace Vigil.Sim.RaceFinder;
 
-/// <summary>Applies mounts to the databases of SQLite, whose native code bypasses the hooks for files.</summary>
+/// <summary>Redirects the databases of SQLite, whose native code bypasses the hooks for files.</summary>
 /// <remarks>SQLite keeps its journals next to the database, so they follow it.</remarks>
 internal static class SqliteFiles
 {
@@ -9,7 +9,7 @@ internal static class SqliteFiles
 
     private const string Scheme = "file:";
 
-    /// <summary>Returns the name that SQLite must open, and reports a writable database outside the disk.</summary>
+    /// <summary>Returns the name that SQLite must open.</summary>
     /// <param name="disk">The disk of the calling machine.</param>
     /// <param name="name">The file name or URI.</param>
     /// <param name="flags">The flags of <c>sqlite3_open_v2</c>.</param>
@@ -24,20 +24,16 @@ internal static class SqliteFiles
         }
 
         var path = Path.GetFullPath(file);
-        var location = disk.Mounts.Locate(path);
-        if (location != path)
-        {
-            var segments = location.Split('/').Select(Uri.EscapeDataString);
-            return isUri ? $"{Scheme}{string.Join('/', segments)}{query}" : location;
-        }
-
         var isReadOnly = (flags & ReadOnlyFlag) != 0 || parameters.Contains("mode=ro");
-        if (!isReadOnly && disk.NameOf(path) is null)
+        if (!isReadOnly && disk.Mounts.IsOutside(path))
         {
-            OutsideChanges.Report(disk.Machine.Name, "writes", path);
+            disk.Mounts.Claim(path);
+            disk.Mounts.Claim($"{path}-wal");
         }
 
-        return name;
+        var location = disk.Mounts.Locate(path);
+        var segments = location.Split('/').Select(Uri.EscapeDataString);
+        return location == path ? name : isUri ? $"{Scheme}{string.Join('/', segments)}{query}" : location;
     }
 
     /// <returns>The decoded path, and the query with its question mark.</returns>

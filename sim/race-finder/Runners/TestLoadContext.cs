@@ -168,13 +168,15 @@ internal sealed class TestLoadContext(
     private Assembly LoadFile(string file)
     {
         var name = Path.GetFileNameWithoutExtension(file);
-        if (isInstrumented(name) && !_etcd.IsServer(name) && !name.EndsWith(".resources", StringComparison.Ordinal))
+        var reportsUses = isInstrumented(name);
+        if ((reportsUses || copies.Isolated?.Contains(name) == true)
+            && !_etcd.IsServer(name) && !name.EndsWith(".resources", StringComparison.Ordinal))
         {
             var owner = name == Path.GetFileNameWithoutExtension(path) ? CodeOwner.Tests
                 : _projects.Contains(name) ? CodeOwner.Project
                 : IsInfrastructure(name) ? CodeOwner.Infrastructure
                 : CodeOwner.Package;
-            ControlledThread.RunInside(() => file = Watchdog.Excuse(() => copies.Of(file, owner)));
+            ControlledThread.RunInside(() => file = Watchdog.Excuse(() => copies.Of(file, owner, reportsUses)));
         }
 
         return LoadFromAssemblyPath(file);

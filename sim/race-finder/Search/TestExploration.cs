@@ -93,7 +93,7 @@ internal sealed class TestExploration(WorkerRequest request, SearchedTest test, 
             escalation);
         if (analysis.FailsAlways && first is null && result.Failure?.Report?.Processes > 1)
         {
-            ControlledThreads.Note("static fields, if the programs have any; machines and restarts share them");
+            ControlledThreads.Note("the static fields of .NET and of its packages, which all machines share");
         }
 
         var answer = new WorkerAnswer

@@ -195,6 +195,12 @@ internal sealed class SwitchPoints
             owner ??= me.Addressed;
         }
 
+        if (_plan.HasMachines && use is { IsOwn: true, Kind: UseKind.Read or UseKind.Write })
+        {
+            // The static fields of two processes are different memory.
+            owner ??= StaticFields.Current;
+        }
+
         if (_plan.OnLimit is { } onLimit && SimulationLimits.Of(use) is { } limit)
         {
             onLimit(limit);
