@@ -14,6 +14,9 @@ internal sealed class Requests(
     Backoff backoff,
     WatchStarts? watchStarts = null)
 {
+    /// <summary>A call that is canceled sooner says nothing about its server.</summary>
+    private static readonly TimeSpan MinSilence = TimeSpan.FromMilliseconds(250);
+
     /// <summary>Sends a request.</summary>
     /// <param name="request">Passed to <paramref name="send"/>.</param>
     /// <param name="isRead">Whether the request is idempotent, and so always safe to retry.</param>
@@ -93,9 +96,19 @@ internal sealed class Requests(
         Func<Endpoint, TRequest, CallOptions, AsyncUnaryCall<TResponse>> send,
         CancellationToken cancellationToken)
     {
-        var metadata = await headers.GetAsync(endpoint, cancellationToken);
-        using var call = send(endpoint, request, new CallOptions(metadata, cancellationToken: cancellationToken));
-        return await call.ResponseAsync;
+        var begin = time.GetTimestamp();
+        try
+        {
+            var metadata = await headers.GetAsync(endpoint, cancellationToken);
+            using var call = send(endpoint, request, new CallOptions(metadata, cancellationToken: cancellationToken));
+            return await call.ResponseAsync;
+        }
+        catch (Exception) when (cancellationToken.IsCancellationRequested && time.GetElapsedTime(begin) >= MinSilence)
+        {
+            // A caller whose own timeout is shorter than the client's would otherwise never leave a silent server.
+            endpoints.Leave(endpoint);
+            throw;
+        }
     }
 
     private async Task<TResponse> TryAsync<TRequest, TResponse>(
