@@ -5,6 +5,9 @@ internal sealed class WaitingReader() : TaskCompletionSource<bool>(TaskCreationO
 {
     private CancellationTokenRegistration _registration;
 
+    // Counts CancelWith and Wake. The one that finishes second disposes the registration.
+    private int _finishedCalls;
+
     /// <summary>Lets a token cancel the wait. Called once, by the reader itself.</summary>
     public void CancelWith(CancellationToken cancellationToken)
     {
@@ -12,7 +15,7 @@ internal sealed class WaitingReader() : TaskCompletionSource<bool>(TaskCreationO
         {
             _registration = cancellationToken.Register(
                 static (reader, token) => ((WaitingReader?)reader)?.TrySetCanceled(token), this);
-            if (Task.IsCompleted)
+            if (Interlocked.Increment(ref _finishedCalls) > 1)
             {
                 // The reader was woken before the registration was assigned.
                 _registration.Dispose();
@@ -25,6 +28,9 @@ internal sealed class WaitingReader() : TaskCompletionSource<bool>(TaskCreationO
     public void Wake(bool hasMore)
     {
         TrySetResult(hasMore);
-        _registration.Dispose();
+        if (Interlocked.Increment(ref _finishedCalls) > 1)
+        {
+            _registration.Dispose();
+        }
     }
 }
