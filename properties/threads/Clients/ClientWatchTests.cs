@@ -46,6 +46,7 @@ public sealed class ClientWatchTests
     public Task A_watch_has_only_one_reader() => Concurrently.Test(CreateUnreadWatch)
         .Operation(state => { state.Watch.GetAsyncEnumerator(); }, "Read")
         .Operation(state => { state.Client.WatchAsync(AllKeys, default).GetAsyncEnumerator(); }, "ReadAnother")
+        .WithoutValues()
         .CheckAsync();
 
     [Simulated(Executions = 20)]

@@ -48,6 +48,7 @@ public sealed class EmbeddedStoreTests
     [Simulated(Executions = 5)]
     public Task Threads_can_convert_results_to_JSON() => Concurrently.Test(() => CopyThroughJson(new CompactResult(1)))
         .Operation(result => CopyThroughJson(result), "Copy")
+        .WithoutValues()
         .CheckAsync();
 
     [Simulated(Executions = 100)]
@@ -76,6 +77,7 @@ public sealed class EmbeddedStoreTests
     [Simulated(Executions = 40)]
     public Task A_reload_of_the_configuration_has_the_earlier_writes() => Concurrently.Test(() => new Settings())
         .Operation(Keys, (settings, key) => settings.WriteAndReloadAsync(key), "Reload")
+        .WithoutValues()
         .WithMaxCalls(before: 1, perThread: 1, after: 0)
         .CheckAsync();
 
