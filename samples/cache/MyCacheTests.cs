@@ -1,11 +1,12 @@
 using Vigil.Sim.Etcd;
+using Vigil.Simulation.Xunit;
 using Xunit;
 
 namespace Vigil.Samples.Cache;
 
 public sealed class MyCacheTests
 {
-    [EtcdProperty(Faults = EtcdFaults.Recommended)]
+    [Simulated]
     public async Task My_cache_follows_the_store(SimEtcd etcd, [Keys("c/")] EtcdScript script)
     {
         MyCache? cache = null; // The app starts with a new cache after each crash.

@@ -30,7 +30,11 @@ public sealed class LockTest(bool checksAgain)
         });
         var workers = Enumerable.Range(1, 2 + world.Choose("workers", 2))
             .Select(i => world.Start($"worker-{i}", process => WorkAsync(process, holders)).Completion);
-        await Task.WhenAll([.. workers, world.Disturb()]);
+
+        // The server keeps its leases in memory, so it must not crash.
+        var faults = new DisturbanceOptions { Patterns = FaultPatterns.None };
+        faults = faults with { Kinds = faults.Kinds & ~(Disturbances.Restart | Disturbances.PowerCut) };
+        await Task.WhenAll([.. workers, world.Disturb(faults)]);
     }
 
     private static async Task WorkAsync(MachineProcess process, SortedDictionary<string, DateTimeOffset> holders)

@@ -20,11 +20,7 @@ public sealed class OutboxTests
         string[] flags = ["--urls", "http://*:80", "--stock", "http://stock", "--bug", bug];
         world.Start("orders", _ => OrdersProgram.Main(flags));
         world.Start("stock", _ => StockProgram.Main(flags));
-        var faults = world.Disturb(new()
-        {
-            Kinds = Disturbances.Restart | Disturbances.Partition,
-            Patterns = FaultPatterns.All,
-        });
+        var faults = world.Disturb(new() { Kinds = Disturbances.Restart | Disturbances.Partition });
 
         using var http = new HttpClient();
         await http.RetryAsync(HttpMethod.Put, "http://orders/orders/tea");

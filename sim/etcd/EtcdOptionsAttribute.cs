@@ -4,7 +4,7 @@ namespace Vigil.Sim.Etcd;
 [AttributeUsage(AttributeTargets.Parameter)]
 public sealed class EtcdOptionsAttribute : Attribute
 {
-    /// <summary>Gets or sets the number of members, which is 1 or 3. With the default, 0, the search uses both.</summary>
+    /// <summary>Gets or sets the number of members, which is 1 or 3. The default, 0, selects both.</summary>
     public int Members { get; set; }
 
     /// <summary>Gets or sets the faults to inject. The default is <see cref="EtcdFaults.All"/>.</summary>

@@ -190,7 +190,7 @@ internal sealed class EtcdServers(SimWorld world, SimCluster host, StoreHistory 
         return CallAsync((leader, options) => new Api.KV.KVClient(leader).TxnAsync(request, options));
     }
 
-    /// <summary>Applies the writes of a script or a fault in one revision, unless the test has filled the store.</summary>
+    /// <summary>Applies the writes of a script or a fault in one revision, unless the test has set NOSPACE.</summary>
     public async Task WriteIfSpaceAsync(Model.KvRequest[] writes)
     {
         try

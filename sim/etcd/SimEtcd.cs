@@ -43,7 +43,7 @@ public sealed class SimEtcd
     /// <summary>Gets the revision of the last write that any member has applied, or 1 before the first write.</summary>
     public long Revision => _servers.History.Revision;
 
-    /// <summary>Starts the members, and waits for a leader. A test can take the result as a parameter instead.</summary>
+    /// <summary>Starts the members, and waits for a leader. A test can take a parameter instead.</summary>
     /// <param name="world">The world of the execution, in fast mode or with simulated machines.</param>
     /// <param name="options">The configuration, or <see langword="null"/> for the defaults.</param>
     /// <exception cref="ArgumentException">An option is invalid.</exception>
@@ -239,7 +239,7 @@ public sealed class SimEtcd
             Aimable = _options.PossibleFaults & ~excluded,
             Data = script?.Data,
         };
-        return _run = World.Test.Spawn("etcd.script", new ScriptRun(context).RunAsync);
+        return _run = new ScriptRun(context).Start();
     }
 
     /// <summary>A cluster takes longer to simulate, so most executions have one member.</summary>

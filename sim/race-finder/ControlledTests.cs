@@ -177,8 +177,10 @@ internal sealed class ControlledTests
         ScheduleOptions options,
         Action<WorkerProgress>? onProgress = null,
         CancellationToken stop = default) => SearchAsync(
-            RequestFor(name, options with { FindsRaces = true, Escalates = false })
-                with { ExhaustiveMode = ExhaustiveMode.Classes },
+            RequestFor(name, options with { FindsRaces = true, Escalates = false }) with
+            {
+                ExhaustiveMode = ExhaustiveMode.Classes,
+            },
             onProgress,
             stop);
 
@@ -234,7 +236,7 @@ internal sealed class ControlledTests
             + "The test stops at your breakpoints, and at the step that causes the failure.");
     }
 
-    /// <summary>Runs the default search for a test whose schedule passes, since a wrong fix only moves a race.</summary>
+    /// <summary>Runs the default search after a schedule has passed, since a wrong fix only moves a race.</summary>
     /// <remarks>The search also has the faults, the switches and the packages of the schedule.</remarks>
     internal Task<ControlledResult> SearchAgainAsync(
         TestPlace place, SimulationSchedule schedule, CancellationToken stop)

@@ -38,18 +38,19 @@ internal static partial class Cases
 
     /// <summary>Returns the first failure, without shrinking. The message is null if all executions pass.</summary>
     public static async Task<(int Execution, string? Message)> FindAsync(
-        this EtcdTest test, bool onMachines, ulong seed, int executions)
+        this EtcdTest test, bool onMachines, ulong seed, int? executions = null)
     {
         if (!onMachines)
         {
-            var options = new SimulationOptions { Seed = seed, Executions = executions, ShrinkExecutionsMax = 0 };
+            var options = new SimulationOptions { Seed = seed, GivenExecutions = executions, ShrinkExecutionsMax = 0 };
             var search = Simulation.Search(options, test.RunAsync);
             return (search.Executions, search.Failure?.Message);
         }
 
         var tests = await ControlledTests.OpenAsync(typeof(Cases).Assembly.Location, lists: false);
         var result = await tests.SearchAsync(
-            test.Name, new() { Seed = seed, Executions = executions, Escalates = false, ShrinkTime = TimeSpan.Zero });
+            test.Name,
+            new() { Seed = seed, GivenExecutions = executions, Escalates = false, ShrinkTime = TimeSpan.Zero });
         return (result.Executions, result.Failure?.Message);
     }
 

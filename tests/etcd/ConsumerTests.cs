@@ -56,7 +56,7 @@ public sealed class ConsumerTests(ITestOutputHelper output)
         var found = new List<int>();
         foreach (var seed in (ulong[])[1, 10_000, 20_000, 30_000, 40_000])
         {
-            var (execution, message) = await Cases.Of<BuggyConsumers>(kind).FindAsync(onMachines, seed, 200);
+            var (execution, message) = await Cases.Of<BuggyConsumers>(kind).FindAsync(onMachines, seed);
             Assert.Matches(FailedAssertion, message);
             found.Add(execution);
         }

@@ -38,11 +38,11 @@ public sealed class DotnetEtcdTests(ITestOutputHelper output)
 
     internal sealed class Watches
     {
-        [EtcdProperty(OnMachines = true, Faults = EtcdFaults.Compaction | EtcdFaults.Disconnect)]
+        [EtcdProperty(OnMachines = true, Members = 1, Faults = EtcdFaults.Compaction | EtcdFaults.Disconnect)]
         public Task Compaction(SimEtcd etcd, [Keys("c/")] EtcdScript script) =>
             WatchAsync(etcd, script, mayStall: true);
 
-        [EtcdProperty(OnMachines = true, Faults = EtcdFaults.Disconnect, SettleSeconds = 600, Executions = 2000)]
+        [EtcdProperty(OnMachines = true, Members = 1, Faults = EtcdFaults.Disconnect, Executions = 2000)]
         public Task Disconnect(SimEtcd etcd, [Keys("c/")] EtcdScript script) => WatchAsync(etcd, script);
 
         [EtcdProperty(OnMachines = true, Members = 3, Faults = EtcdFaults.PartitionedMember)]

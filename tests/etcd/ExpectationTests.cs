@@ -15,7 +15,7 @@ public sealed class ExpectationTests
     [EtcdProperty(Members = 3, Executions = 20)]
     public async Task A_script_is_applied_once_and_in_order_despite_faults(SimEtcd etcd)
     {
-        etcd.StartClient("idle", _ => Task.CompletedTask);
+        etcd.StartClient("reader", ReadAsync);
         await etcd.RunAsync(new EtcdScript().Put("c/a", "grün").Put("c/b", "").Delete("c/a").Put("c/b", "2"));
 
         var events = etcd.Events("c/");
@@ -29,6 +29,7 @@ public sealed class ExpectationTests
     public async Task A_generated_script_uses_the_given_names_and_values(
         SimEtcd etcd, [Keys("c/", Names = ["x"], Values = ["{}"])] EtcdScript script)
     {
+        etcd.StartClient("reader", ReadAsync);
         await etcd.RunAsync(script);
         Assert.All(etcd.Events("c/"), change => Assert.True(change is ("c/x", "{}" or null, _)));
     }
@@ -75,10 +76,13 @@ public sealed class ExpectationTests
     public void An_event_that_did_not_happen_fails(string key, string? value, long revision, string expected) =>
         Assert.StartsWith(expected, Check([new(key, value, revision), .. Changes[1..]], 0), StringComparison.Ordinal);
 
+    private static Task ReadAsync(EtcdApp app) =>
+        Record.ExceptionAsync(() => app.Client.GetAsync(KeySelector.Prefix("c/"), default));
+
     private static string? Check(EtcdEvent[] events, long listedAt) =>
         Simulation.Search(new() { Executions = 1, ShrinkExecutionsMax = 0 }, async world =>
         {
-            var etcd = await SimEtcd.StartAsync(world);
+            var etcd = await SimEtcd.StartAsync(world, new() { Members = 1 });
             foreach (var (key, value, revision) in Changes)
             {
                 await (value is null ? etcd.DeleteAsync(key) : etcd.PutAsync(key, value));

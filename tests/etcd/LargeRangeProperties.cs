@@ -20,7 +20,7 @@ public sealed class LargeRangeProperties
     private static readonly ClientWatchOptions Resync =
         ClientWatchOptions.For(Range) with { StartRevision = 1, Resync = true };
 
-    [EtcdProperty(Faults = EtcdFaults.None, Executions = 40)]
+    [EtcdProperty(Members = 1, Faults = EtcdFaults.None, Executions = 40)]
     public Task A_range_arrives_on_a_slow_link(SimEtcd etcd) => ObservedLink.RunAsync(etcd, async link =>
     {
         await using var client = link.Connect();
@@ -45,7 +45,7 @@ public sealed class LargeRangeProperties
         Assert.Equal(Keys, await read());
     });
 
-    [EtcdProperty(Faults = EtcdFaults.None, Executions = 10)]
+    [EtcdProperty(Members = 1, Faults = EtcdFaults.None, Executions = 10)]
     public Task A_snapshot_shows_one_revision_although_the_store_changes_after_each_page(SimEtcd etcd) =>
         ObservedLink.RunAsync(etcd, async link =>
         {
@@ -68,7 +68,7 @@ public sealed class LargeRangeProperties
             Assert.Equal(etcd.Contents("p/", first.Header.Revision), pairs);
         });
 
-    [EtcdProperty(Faults = EtcdFaults.None, Executions = 2)]
+    [EtcdProperty(Members = 1, Faults = EtcdFaults.None, Executions = 2)]
     public Task A_snapshot_that_can_never_arrive_is_an_error(SimEtcd etcd) => ObservedLink.RunAsync(etcd, async link =>
     {
         await using var client = link.Connect();
@@ -82,7 +82,7 @@ public sealed class LargeRangeProperties
         Assert.Contains("The server responds, but", failure.Status.Detail, StringComparison.Ordinal);
     });
 
-    [EtcdProperty(Faults = EtcdFaults.None, Executions = 20)]
+    [EtcdProperty(Members = 1, Faults = EtcdFaults.None, Executions = 20)]
     public Task A_backlog_needs_room_for_only_one_revision(SimEtcd etcd) => ObservedLink.RunAsync(etcd, async link =>
     {
         await using var client = link.Connect(new() { FragmentedBytesMax = (KeysPerRevision + 1) * ValueBytes });

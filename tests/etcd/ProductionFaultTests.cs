@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace Vigil.Tests.Etcd;
 
-/// <summary>Each variation of the store and each optional fault finds its bug, and spares the corrected code.</summary>
+/// <summary>Each variation of the store and each fault finds its bug, and spares the corrected code.</summary>
 [Trait("Category", "Slow")]
 public sealed class ProductionFaultTests(ITestOutputHelper output)
 {
@@ -48,7 +48,7 @@ public sealed class ProductionFaultTests(ITestOutputHelper output)
     {
         foreach (var seed in seeds)
         {
-            var (execution, message) = await Cases.Of<BuggyCopies>(kind).FindAsync(kind == OnMachines, seed, 200);
+            var (execution, message) = await Cases.Of<BuggyCopies>(kind).FindAsync(kind == OnMachines, seed);
             Assert.Matches("(Equal|Fail)Exception", message);
             output.WriteLine($"{kind} was found in execution {execution}.");
         }

@@ -47,7 +47,7 @@ public sealed class RejectedCleanupTests
     {
         var failure = Simulation.Search(new() { Executions = 100, ShrinkExecutionsMax = 0 }, async world =>
         {
-            var etcd = await SimEtcd.StartAsync(world, new() { Faults = EtcdFaults.None });
+            var etcd = await SimEtcd.StartAsync(world, new() { Members = 1, Faults = EtcdFaults.None });
             var program = etcd.StartClient("app", async app =>
             {
                 var server = new Rejections(app.Clock);

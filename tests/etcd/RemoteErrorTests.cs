@@ -55,6 +55,7 @@ public sealed class RemoteErrorTests
         Assert.Empty(written.Intersect(withoutEffect));
 
         static bool MayTakeEffect(Exception failure) =>
-            Assert.IsType<IOException>(failure).Message.Contains("may still take effect", StringComparison.Ordinal);
+            failure is not Core.StoreException { Error: Core.StoreError.NoSpace }
+            && Assert.IsType<IOException>(failure).Message.Contains("may still take effect", StringComparison.Ordinal);
     }
 }

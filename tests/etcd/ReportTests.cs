@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 using Vigil.Sim.Control;
 using Vigil.Sim.Etcd;
@@ -23,8 +24,8 @@ public sealed class ReportTests
     {
         string[] kinds = [nameof(ConsumerCases.StaysOnPartitionedMember), nameof(ConsumerCases.LeadsAfterExpiry)];
         var results = Array.ConvertAll(
-            kinds, kind => Simulation.Search(new() { Executions = 40 }, Cases.Of<CorrectedConsumers>(kind).RunAsync));
-        Assert.All(Enum.GetNames<Situation>(), name => Assert.InRange(results.Max(one => one.Reached(name)), 1, 39));
+            kinds, kind => Simulation.Search(new() { Executions = 160 }, Cases.Of<CorrectedConsumers>(kind).RunAsync));
+        Assert.All(Enum.GetNames<Situation>(), name => Assert.InRange(results.Max(one => one.Reached(name)), 1, 159));
     }
 
     [Theory]
@@ -37,7 +38,7 @@ public sealed class ReportTests
     [InlineData(nameof(Mistakes.Urls), "Set OnMachines = true")]
     [InlineData(nameof(Mistakes.ThreadPool), "Set OnMachines = true")]
     [InlineData(nameof(Mistakes.RealDeadline), "instead of DateTime.UtcNow")]
-    [InlineData(nameof(Mistakes.RareSituation), "LeaseExpired occurred in 0 of 3 executions, but the test requires 5%")]
+    [InlineData(nameof(Mistakes.RareSituation), "occurred in 0 of 2 sampled executions, but the test requires 5%")]
     public async Task A_mistake_fails_with_advice(string method, string advice)
     {
         var failure = await Record.ExceptionAsync(() => Cases.Of<Mistakes>(method).CheckAsync(Cases.Settings));
@@ -45,8 +46,8 @@ public sealed class ReportTests
     }
 
     [Fact]
-    public async Task On_machines_a_rare_situation_fails() => Assert.StartsWith(
-        "LeaseExpired occurred in 0 of 3",
+    public async Task On_machines_a_rare_situation_fails() => Assert.Contains(
+        "LeaseExpired occurred in 0 of 2",
         await Cases.Of<Mistakes>(nameof(Mistakes.RareSituation)).FailAsync(onMachines: true),
         StringComparison.Ordinal);
 
@@ -72,7 +73,8 @@ public sealed class ReportTests
         var bySchedule = Cases.Settings with { Schedule = Find(@"VIGIL_TEST_SCHEDULE=(.*\.json)") };
         Assert.Equal(trace, Cases.TraceOf(await test.FailAsync(onMachines, bySchedule)));
         var seed = Convert.ToUInt64(Find(@"VIGIL_TEST_SEED=(\w+)"), fromBase: 16);
-        Assert.NotNull((await test.FindAsync(onMachines, seed, executions: 1)).Message);
+        var executions = int.Parse(Find(@"VIGIL_TEST_EXECUTIONS=(\d+)"), CultureInfo.InvariantCulture);
+        Assert.NotNull((await test.FindAsync(onMachines, seed, executions)).Message);
 
         string Find(string pattern) => Regex.Match(report, pattern).Groups[1].Value;
     }
@@ -82,7 +84,7 @@ public sealed class ReportTests
         [EtcdProperty(Members = 2)]
         public Task TwoMembers(SimEtcd etcd) => etcd.RunAsync();
 
-        [EtcdProperty(Faults = EtcdFaults.LaggingMember)]
+        [EtcdProperty(Members = 1, Faults = EtcdFaults.LaggingMember)]
         public Task ClusterFault(SimEtcd etcd) => etcd.RunAsync();
 
         [EtcdProperty]
@@ -108,10 +110,11 @@ public sealed class ReportTests
             await new Api.KV.KVClient(app.Invoker).RangeAsync(new(), deadline: DateTime.UnixEpoch.AddYears(56)))
             .Completion;
 
-        [EtcdProperty(Executions = 3)]
+        [EtcdProperty(Executions = 6)]
         public Task RareSituation(SimEtcd etcd)
         {
             etcd.Require(Situation.LeaseExpired, percent: 5);
+            etcd.StartClient("app", static app => Record.ExceptionAsync(() => app.Client.GetAsync("key", default)));
             return etcd.RunAsync();
         }
     }

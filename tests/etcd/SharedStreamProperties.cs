@@ -8,7 +8,7 @@ namespace Vigil.Tests.Etcd;
 /// <summary>The watches of a client share a stream, and don't affect each other.</summary>
 public sealed class SharedStreamProperties
 {
-    [EtcdProperty(Faults = EtcdFaults.None, Executions = 5)]
+    [EtcdProperty(Members = 1, Faults = EtcdFaults.None, Executions = 5)]
     public Task Idle_watches_have_one_stream_and_one_check(SimEtcd etcd) => ObservedLink.RunAsync(etcd, async link =>
     {
         await using var client = link.Connect();
@@ -32,7 +32,7 @@ public sealed class SharedStreamProperties
         }
     });
 
-    [EtcdProperty(Faults = EtcdFaults.None, Executions = 20)]
+    [EtcdProperty(Members = 1, Faults = EtcdFaults.None, Executions = 20)]
     public Task An_absent_consumer_delays_nobody_and_misses_nothing(SimEtcd etcd) =>
         ObservedLink.RunAsync(etcd, async link =>
         {

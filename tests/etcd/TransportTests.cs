@@ -12,11 +12,11 @@ public sealed class TransportTests
 {
     private static readonly ByteString Key = ByteString.CopyFromUtf8("key");
 
-    [EtcdProperty(OnMachines = true, Executions = 2)]
+    [EtcdProperty(Members = 1, Faults = EtcdFaults.None, OnMachines = true, Executions = 2)]
     [Trait("Category", "Slow")]
     public Task Calls_work_on_machines(SimEtcd etcd) => Calls_work(etcd);
 
-    [EtcdProperty(OnMachines = true, Executions = 2)]
+    [EtcdProperty(Members = 1, Faults = EtcdFaults.None, OnMachines = true, Executions = 2)]
     [Trait("Category", "Slow")]
     public Task A_member_keeps_an_idle_connection_open(SimEtcd etcd) => etcd.StartClient("app", async app =>
     {
@@ -27,7 +27,7 @@ public sealed class TransportTests
         Assert.False(socket.Poll(0, SelectMode.SelectRead), "The member has closed the connection.");
     }).Completion;
 
-    [EtcdProperty(Members = 3, Executions = 2)]
+    [EtcdProperty(Members = 3, Faults = EtcdFaults.None, Executions = 2)]
     public Task Calls_work(SimEtcd etcd) => etcd.StartClient("app", async app =>
     {
         var kv = new KV.KVClient(app.Invoker);

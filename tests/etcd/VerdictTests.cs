@@ -1,3 +1,4 @@
+using Grpc.Core;
 using Vigil.Api;
 using Vigil.Client;
 using Vigil.Sim.Etcd;
@@ -11,19 +12,27 @@ namespace Vigil.Tests.Etcd;
 public sealed class VerdictTests
 {
     [Theory]
-    [InlineData(nameof(Subjects.OtherPrefix), "incomplete: no client read, wrote or watched a generated key")]
-    [InlineData(nameof(Subjects.NoRun), "incomplete: no fault was injected")]
-    [InlineData(nameof(Subjects.DefaultFaults), "the faults CrashAnywhere, Pause and HalfOpen are off")]
-    public async Task A_weak_pass_has_a_warning_that_dotnet_test_shows(string method, string expected)
+    [InlineData(nameof(Subjects.OtherPrefix), "no client read, wrote or watched a generated key")]
+    [InlineData(nameof(Subjects.NoRun), "no fault was injected")]
+    [InlineData(nameof(Subjects.RejectedWrites), "etcd rejected every write")]
+    public async Task A_test_that_checked_nothing_fails(string method, string expected)
     {
+        var failure = await Record.ExceptionAsync(() => Cases.Of<Subjects>(method).CheckAsync(Cases.Settings));
+        Assert.StartsWith($"The test checked too little: {expected}", failure?.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_slow_recovery_passes_with_a_warning_that_dotnet_test_shows()
+    {
+        const string Expected = "the clients recover only within 7 min after the time to settle";
         var folder = Directory.CreateTempSubdirectory();
         try
         {
-            var summary = await Cases.Of<Subjects>(method)
+            var summary = await Cases.Of<Subjects>(nameof(Subjects.SlowRecovery))
                 .CheckAsync(Cases.Settings with { WarningFolder = folder.FullName });
-            Assert.Contains(expected, summary, StringComparison.Ordinal);
+            Assert.Contains(Expected, summary, StringComparison.Ordinal);
             var shown = await File.ReadAllTextAsync(Assert.Single(folder.GetFiles()).FullName);
-            Assert.Contains($"{method}: {expected}", shown, StringComparison.Ordinal);
+            Assert.Contains(Expected, shown, StringComparison.Ordinal);
         }
         finally
         {
@@ -31,20 +40,30 @@ public sealed class VerdictTests
         }
     }
 
-    [Theory]
-    [InlineData(nameof(Subjects.RecommendedFaults))]
-    [InlineData(nameof(Subjects.MemberList))]
-    public async Task A_complete_pass_has_no_warning(string method) =>
-        Assert.DoesNotContain('\n', await Cases.Of<Subjects>(method).CheckAsync(Cases.Settings));
+    [Fact]
+    public async Task A_lasting_failure_says_how_long_the_clients_had() => Assert.Contains(
+        "the test also fails if the clients get 31 min more to recover",
+        await Cases.Of<Subjects>(nameof(Subjects.NoRecovery)).FailAsync(),
+        StringComparison.Ordinal);
 
     [Theory]
-    [InlineData(nameof(Subjects.RealClock), "The code calls DateTime.UtcNow in Subjects.RealClock")]
-    [InlineData(nameof(Subjects.ThreadPool), "leaves the simulation through Task.Run")]
-    public async Task Ordinary_code_continues_on_machines(string method, string reason)
+    [InlineData(nameof(Subjects.DefaultFaults), @"20 executions; tried \d+ of \d+ pairs .*\(not tried: ")]
+    [InlineData(nameof(Subjects.DefaultBudget), @" executions; tried (\d+) of \1 pairs of a call and a fault;")]
+    [InlineData(nameof(Subjects.MemberList), "5 executions")]
+    public async Task A_complete_pass_has_no_warning(string method, string pattern)
     {
-        var summary = await Cases.Of<Subjects>(method, canUseMachines: true).CheckAsync(Cases.Settings);
-        Assert.Matches($"continued on simulated machines.*{reason}", summary);
+        var summary = await Cases.Of<Subjects>(method).CheckAsync(Cases.Settings);
+        Assert.Matches(pattern, summary);
+        Assert.DoesNotContain('\n', summary);
     }
+
+    [Theory]
+    [InlineData(nameof(Subjects.RealClock))]
+    [InlineData(nameof(Subjects.ThreadPool))]
+    public async Task Ordinary_code_continues_on_machines(string method) => Assert.Contains(
+        "explored waits",
+        await Cases.Of<Subjects>(method, canUseMachines: true).CheckAsync(Cases.Settings),
+        StringComparison.Ordinal);
 
     [Fact]
     public async Task Without_machines_a_real_clock_is_named() => Assert.Contains(
@@ -80,8 +99,26 @@ public sealed class VerdictTests
         [EtcdProperty(Executions = 20)]
         public Task DefaultFaults(SimEtcd etcd, [Keys("c/")] EtcdScript script) => WatchAsync(etcd, script);
 
-        [EtcdProperty(Executions = 20, Faults = EtcdFaults.Recommended)]
-        public Task RecommendedFaults(SimEtcd etcd, [Keys("c/")] EtcdScript script) => WatchAsync(etcd, script);
+        [EtcdProperty(Members = 1, Faults = EtcdFaults.Pause | EtcdFaults.Stop)]
+        public Task DefaultBudget(SimEtcd etcd, [Keys("c/")] EtcdScript script) => WatchAsync(etcd, script);
+
+        [EtcdProperty(Executions = 4, Members = 1, Faults = EtcdFaults.Pause)]
+        public Task RejectedWrites(SimEtcd etcd)
+        {
+            etcd.StartClient("app", static async app =>
+            {
+                await Record.ExceptionAsync(() => app.Client.GetAsync("leader", default));
+                var put = new PutRequest { Key = KeySelector.Exactly("leader").Key, Lease = 42 };
+                await Assert.ThrowsAsync<RpcException>(() => app.Client.PutAsync(put, default));
+            });
+            return etcd.RunAsync();
+        }
+
+        [EtcdProperty(Executions = 1, Members = 1, Faults = EtcdFaults.None)]
+        public Task SlowRecovery(SimEtcd etcd) => RecoverAsync(etcd, TimeSpan.FromMinutes(5));
+
+        [EtcdProperty(Executions = 1, Members = 1, Faults = EtcdFaults.None)]
+        public Task NoRecovery(SimEtcd etcd) => RecoverAsync(etcd, TimeSpan.FromHours(1));
 
         [EtcdProperty(Executions = 5, Members = 3, Faults = EtcdFaults.None)]
         public Task MemberList(SimEtcd etcd) => etcd.StartClient("app", static async app =>
@@ -101,7 +138,7 @@ public sealed class VerdictTests
         [EtcdProperty(Executions = 2, Faults = EtcdFaults.None)]
         public Task ThreadPool(SimEtcd etcd) => etcd.StartClient("app", _ => Task.Run(() => 1)).Completion;
 
-        [EtcdProperty(Faults = EtcdFaults.None)]
+        [EtcdProperty(Members = 1, Faults = EtcdFaults.None)]
         public Task LongTrace(SimEtcd etcd) => etcd.StartClient("app", async app =>
         {
             for (var beat = 0; beat < 30; beat++)
@@ -114,6 +151,13 @@ public sealed class VerdictTests
             etcd.World.Network.AddRefusal("app", "server");
             await new KV.KVClient(app.Invoker).DeleteRangeAsync(new() { Key = KeySelector.Exactly("beat").Key });
         }).Completion;
+
+        private static async Task RecoverAsync(SimEtcd etcd, TimeSpan time)
+        {
+            var client = etcd.StartClient("app", app => Task.Delay(time, app.Clock));
+            await etcd.SettleAsync();
+            Assert.True(client.Completion.IsCompleted);
+        }
 
         private static Task WatchAsync(SimEtcd etcd, EtcdScript script)
         {

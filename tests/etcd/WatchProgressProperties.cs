@@ -10,7 +10,7 @@ public sealed class WatchProgressProperties
 {
     private static readonly ClientWatchOptions Quiet = ClientWatchOptions.For(KeySelector.Prefix("quiet/"));
 
-    [EtcdProperty(Faults = EtcdFaults.None, Executions = 150)]
+    [EtcdProperty(Members = 1, Faults = EtcdFaults.None, Executions = 150)]
     public Task A_notification_includes_the_earlier_writes(SimEtcd etcd) => ObservedLink.RunAsync(etcd, async link =>
     {
         await using var client = link.Connect(new() { MergeWatches = link.Choose("merges", false, true) });
@@ -39,7 +39,7 @@ public sealed class WatchProgressProperties
         others.Cancel();
     });
 
-    [EtcdProperty(Faults = EtcdFaults.None, Executions = 40)]
+    [EtcdProperty(Members = 1, Faults = EtcdFaults.None, Executions = 40)]
     public Task A_quiet_watch_outlasts_a_compaction_and_a_reconnect(SimEtcd etcd) =>
         ObservedLink.RunAsync(etcd, async link =>
         {
@@ -65,7 +65,7 @@ public sealed class WatchProgressProperties
             Assert.Single((await client.WatchAsync(saving).FirstAsync()).Events);
         });
 
-    [EtcdProperty(Faults = EtcdFaults.None, Executions = 30)]
+    [EtcdProperty(Members = 1, Faults = EtcdFaults.None, Executions = 30)]
     public Task Progress_that_overtakes_events_causes_no_gap_in_a_watch_that_did_not_ask(SimEtcd etcd) =>
         ObservedLink.RunAsync(etcd, async link =>
         {

@@ -13,7 +13,7 @@ public sealed class WatchStartProperties
 
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
-    [EtcdProperty(Faults = EtcdFaults.None, Executions = 60)]
+    [EtcdProperty(Members = 1, Faults = EtcdFaults.None, Executions = 60)]
     public async Task A_watch_delivers_the_later_writes_of_its_client(SimEtcd etcd)
     {
         var run = await WatchAndWriteAsync(etcd);
@@ -27,7 +27,7 @@ public sealed class WatchStartProperties
     public async Task Under_faults_a_watch_delivers_those_writes_or_fails(SimEtcd etcd) =>
         (await WatchAndWriteAsync(etcd)).AssertDelivered();
 
-    [EtcdProperty(Faults = EtcdFaults.None, Executions = 20)]
+    [EtcdProperty(Members = 1, Faults = EtcdFaults.None, Executions = 20)]
     public async Task A_watch_delivers_the_writes_of_others_after_a_read_or_a_pause(SimEtcd etcd)
     {
         var run = new Run(etcd);

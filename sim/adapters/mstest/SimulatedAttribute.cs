@@ -58,7 +58,7 @@ public sealed class SimulatedAttribute(
         if (TestSearch.IsRunning)
         {
             return TestCase.TakesWorld(testMethod.MethodInfo)
-                ? [await testMethod.InvokeAsync(ControlledThreads.TakeArguments())]
+                ? [await testMethod.InvokeAsync((object[])ControlledThreads.TakeArguments())]
                 : await base.ExecuteAsync(testMethod);
         }
 

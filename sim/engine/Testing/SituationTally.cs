@@ -20,8 +20,8 @@ internal sealed record SituationTally
         .Select(required => string.Create(
             CultureInfo.InvariantCulture,
             $"{required.Key} occurred in {_occurred[required.Key]:n0} of {_executions:n0} sampled executions, but the "
-                + $"test requires {required.Value / _executions}%. Check that the clients and the enabled faults can cause "
-                + $"this situation, or lower the share."))
+                + $"test requires {required.Value / _executions}%. Check that the clients and the enabled faults can "
+                + $"cause this situation, or lower the share."))
         .FirstOrDefault() ?? UnlikelyShortfall;
 
     /// <summary>A count three standard deviations below its expectation isn't bad luck.</summary>

@@ -67,8 +67,8 @@ internal sealed class CallFaults(FaultContext context, FaultAiming aiming)
             // One kind of fault recurs at one moment, from a step on. Later writes then rarely hide its damage.
             IsAlone = true;
             _faults = [context.Choose($"{Site}.only-kind", _faults)];
-            _onlyMoment = context.Choose(
-                $"{Site}.only-moment", [.. Enum.GetValues<MessageMoment>().Where(one => _faults[0].Moments.HasFlag(one))]);
+            var moments = Array.FindAll(Enum.GetValues<MessageMoment>(), one => _faults[0].Moments.HasFlag(one));
+            _onlyMoment = context.Choose($"{Site}.only-moment", moments);
             _firstStep = context.World.Fault($"{Site}.first-step", context.StepsLeft);
             _messagesPerFault = 2;
         }

@@ -36,12 +36,14 @@ internal sealed class CallInjection(FaultContext context, CallMessage message, s
     }
 
     /// <summary>Sets the client's wall clock wrong for a while.</summary>
-    public async Task JumpClockAsync()
+    /// <param name="sign">1 to set the clock ahead, or -1 to set it back.</param>
+    public async Task JumpClockAsync(int sign)
     {
-        var (machine, right) = (Client.Machine, Client.Machine.Process.Clock.Offset);
-        await context.StrikeAsync(Disturbances.ClockJump, Client, ChangeStoreAsync);
+        var jump = sign * context.Calls.Times.Long;
+        context.Calls.Expectations.CountFault();
+        Client.Machine.JumpClock(jump);
         await ChangeStoreAsync();
-        machine.JumpClock(right - machine.Process.Clock.Offset);
+        Client.Machine.JumpClock(-jump);
     }
 
     /// <summary>Refuses the client's connections while the store changes.</summary>

@@ -26,17 +26,28 @@ internal sealed class ScriptRun(FaultContext context)
     private EtcdFaults _lastKind;
 
     /// <summary>Runs all steps, and waits for the end of their faults.</summary>
-    public async Task RunAsync()
+    public Task Start()
+    {
+        // A client can make its first call before the script's task runs, and a fault must be able to meet that call.
+        var messages = context.World.Aiming is { } aiming ? new CallFaults(context, aiming) : null;
+        messages?.Start();
+        var prefill = messages is null ? null : DelayFirstRequests();
+        return context.World.Test.Spawn("etcd.script", () => RunAsync(messages, prefill));
+    }
+
+    private async Task RunAsync(CallFaults? messages, ActiveFault? prefill)
     {
         var responses = new ResponseFaults(context);
-        var messages = context.World.Aiming is { } aiming ? new CallFaults(context, aiming) : null;
         if (context.World.Aiming is not { IsSampled: false })
         {
             responses.Start();
         }
 
-        messages?.Start();
-        await PrefillAsync();
+        if ((messages is null ? DelayFirstRequests() : prefill) is { } delay)
+        {
+            await delay.HealAfterAsync(context.WriteSomeAsync("etcd.prefill"));
+        }
+
         await WaitForClientsAsync("etcd.start");
         var stepsPerFault = context.Choose("etcd.density", 2, 2, 4);
         while (context.StepsLeft > 0)
@@ -62,14 +73,10 @@ internal sealed class ScriptRun(FaultContext context)
     }
 
     /// <summary>Sometimes delays the first requests, so that clients start with a store that has keys.</summary>
-    private async Task PrefillAsync()
-    {
-        if (context.OnceIn("etcd.prefill", 2))
-        {
-            var routes = context.Calls.Clients.SelectMany(client => Route.Outbound(client.Name, context.Servers.Names));
-            await context.Network.Block([.. routes]).HealAfterAsync(context.WriteSomeAsync("etcd.prefill"));
-        }
-    }
+    private ActiveFault? DelayFirstRequests() => context.OnceIn("etcd.prefill", 2)
+        ? context.Network.Block(
+            [.. context.Calls.Clients.SelectMany(client => Route.Outbound(client.Name, context.Servers.Names))])
+        : null;
 
     /// <summary>Usually saves the next steps until the clients list and watch again.</summary>
     private async Task WaitForClientsAsync(string site)

@@ -62,7 +62,7 @@ internal sealed partial class EtcdTrace(IReadOnlyList<string> members)
     }
 
     /// <summary>Keeps only the first and the last line of a heartbeat or a burst.</summary>
-    /// <remarks>A write after a fault may be the late write of a former leader, so each fault begins new groups.</remarks>
+    /// <remarks>A write after a fault may come from a former leader, so each fault begins new groups.</remarks>
     private static List<TraceLine> OmitSimilar(List<TraceLine> lines)
     {
         var result = lines.ConvertAll(static line => (TraceLine?)line);

@@ -11,7 +11,7 @@ namespace Vigil.Sim.Etcd;
 #pragma warning disable IDE0040 // Each version of the attribute has its own accessibility.
 sealed partial class EtcdPropertyAttribute : IEtcdProperty
 {
-    /// <summary>Gets or sets the number of members, which is 1 or 3. With the default, 0, the search uses both.</summary>
+    /// <summary>Gets or sets the number of members, which is 1 or 3. The default, 0, selects both.</summary>
     public int Members { get; set; }
 
     /// <summary>Gets or sets a value indicating whether the clients run on simulated machines.</summary>
@@ -36,7 +36,7 @@ sealed partial class EtcdPropertyAttribute : IEtcdProperty
     /// </summary>
     public int SettleSeconds { get; set; } = (int)new EtcdOptions().SettleTime.TotalSeconds;
 
-    /// <summary>Gets or sets the number of executions. With the default, 0, it follows from the clients' calls.</summary>
+    /// <summary>Gets or sets the number of executions. The default, 0, derives it from the clients' calls.</summary>
     /// <remarks>The environment variable VIGIL_TEST_EXECUTIONS overrides this value.</remarks>
     public int Executions { get; set; }
 

@@ -23,7 +23,7 @@ internal sealed class AccessFinder
     private readonly IReadOnlySet<FieldDef> _readOnly;
     private readonly Dictionary<Instruction, Func<string, SharedUse>?> _memory = [];
 
-    /// <summary>The parts of a field that are used at once, by the instruction that takes the field's address.</summary>
+    /// <summary>The parts of a field that are used at once, by the instruction that takes its address.</summary>
     private readonly Dictionary<Instruction, (FieldParts? Parts, Local? Owner)> _addresses = [];
 
     /// <summary>The uses of addresses before which other threads can run, by the instruction that uses them.</summary>

@@ -26,8 +26,8 @@ internal sealed class AddressUses
 
     private static MethodDef? Resolve(IMethod called) => ((called as MethodSpec)?.Method ?? called).ResolveMethodDef();
 
-    private static bool IsReadOnly(IHasCustomAttribute? member) =>
-        member?.CustomAttributes.IsDefined("System.Runtime.CompilerServices.IsReadOnlyAttribute") == true;
+    private static bool IsReadOnly(TypeDef type) =>
+        type.CustomAttributes.IsDefined("System.Runtime.CompilerServices.IsReadOnlyAttribute");
 
     private static IEnumerable<Instruction> Successors(IList<Instruction> all, Instruction one)
     {

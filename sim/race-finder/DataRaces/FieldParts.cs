@@ -2,9 +2,9 @@ using dnlib.DotNet;
 
 namespace Vigil.Sim.RaceFinder;
 
-/// <summary>The members of a struct that an access reads and writes. Accesses to different members don't race.</summary>
+/// <summary>The members of a struct that an access reads and writes. Different members don't race.</summary>
 /// <param name="Text">
-/// An entry for each member, separated by spaces: r or w, and then the member's path. The whole field has an empty path.
+/// An entry for each member, separated by spaces: r or w, and then its path. The whole field has an empty path.
 /// </param>
 internal sealed record FieldParts(string Text)
 {

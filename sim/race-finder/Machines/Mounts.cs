@@ -172,7 +172,7 @@ internal sealed unsafe class Mounts
     }
 
     /// <summary>Returns a directory that has the names which the machine sees in another directory.</summary>
-    /// <remarks>.NET reads only names and kinds from a listing. It reads everything else by the original path.</remarks>
+    /// <remarks>.NET reads only names and kinds from a listing. It reads the rest by the original path.</remarks>
     private string List(string directory)
     {
         var changed = _paths.Where(path => ParentOf(path) == directory).ToList();

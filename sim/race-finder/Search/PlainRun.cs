@@ -11,7 +11,7 @@ internal static class PlainRun
     public static readonly TimeSpan MaxTime = TimeSpan.FromSeconds(20);
 
     /// <summary>Runs the test for at most some time.</summary>
-    /// <returns>A result with the failure, if any. It counts no execution if the test can't run or didn't end.</returns>
+    /// <returns>The failure, if any. The result counts no execution if the test can't run or didn't end.</returns>
     public static WorkerAnswer Run(TestCase test, TimeSpan time)
     {
         if (TestCase.TakesWorld(test.Method))

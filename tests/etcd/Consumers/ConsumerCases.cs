@@ -38,12 +38,12 @@ internal abstract class ConsumerCases(bool hasBug)
         FollowAsync(etcd, script, new Mirror { RepeatsListRevision = hasBug });
 
     // https://github.com/cilium/cilium/pull/23590
-    [EtcdProperty(Members = 3)]
+    [EtcdProperty]
     public Task StaysOnPartitionedMember(SimEtcd etcd, [Keys("c/")] EtcdScript script) =>
         FollowAsync(etcd, script, new Mirror(), requiresLeader: !hasBug);
 
     // https://github.com/gravitational/teleport/pull/16941
-    [EtcdProperty(Members = 3)]
+    [EtcdProperty]
     public async Task ReadsStaleData(SimEtcd etcd, [Keys("c/")] EtcdScript script)
     {
         var revision = 0L;

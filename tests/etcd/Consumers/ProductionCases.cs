@@ -7,12 +7,10 @@ using Xunit;
 
 namespace Vigil.Tests.Etcd.Consumers;
 
-/// <summary>Copies of the prefix c/ that each mishandle one variation of the store or one optional fault.</summary>
+/// <summary>Copies of the prefix c/ that each mishandle one variation of the store or one fault.</summary>
 /// <param name="hasBug">Whether the copies have their bugs.</param>
 internal abstract class ProductionCases(bool hasBug)
 {
-    private const EtcdFaults OnCluster = EtcdFaults.Recommended | EtcdFaults.QuorumLoss | EtcdFaults.NoSpace;
-
     private static readonly KeySelector Prefix = KeySelector.Prefix("c/");
 
     private readonly SortedDictionary<string, string> _copy = new(StringComparer.Ordinal);
@@ -20,7 +18,7 @@ internal abstract class ProductionCases(bool hasBug)
     /// <summary>The last revision in the copy; 0 if the keys must be listed. It survives a crash.</summary>
     private long _position;
 
-    [EtcdProperty(Faults = EtcdFaults.Recommended)]
+    [EtcdProperty]
     public Task SavesPositionFirst(SimEtcd etcd, [Keys("c/")] EtcdScript script) =>
         FollowAsync(etcd, script, async (app, response) =>
         {
@@ -63,7 +61,7 @@ internal abstract class ProductionCases(bool hasBug)
     public Task OmitsSeparator(SimEtcd etcd, [Keys("c/")] EtcdScript script) =>
         FollowAsync(etcd, script, keys: hasBug ? KeySelector.Prefix("c") : Prefix);
 
-    [EtcdProperty(Faults = EtcdFaults.All | EtcdFaults.BoundaryData)]
+    [EtcdProperty]
     public Task TakesEmptyForDeleted(SimEtcd etcd, [Keys("c/")] EtcdScript script) =>
         FollowAsync(etcd, script, (_, response) =>
         {
@@ -77,7 +75,7 @@ internal abstract class ProductionCases(bool hasBug)
     public Task ResumesAfterRestore(SimEtcd etcd, [Keys("c/")] EtcdScript script) =>
         FollowAsync(etcd, script, listsAfterFailure: !hasBug);
 
-    [EtcdProperty(OnMachines = true, Faults = EtcdFaults.Recommended)]
+    [EtcdProperty(OnMachines = true, Members = 1)]
     public Task SendsNoPings(SimEtcd etcd, [Keys("c/")] EtcdScript script)
     {
         var pings = hasBug ? Timeout.InfiniteTimeSpan : TimeSpan.FromSeconds(10);
@@ -114,7 +112,7 @@ internal abstract class ProductionCases(bool hasBug)
         }));
     }
 
-    [EtcdProperty(Members = 3, Faults = OnCluster)]
+    [EtcdProperty(Members = 3)]
     public async Task GivesUpWithoutSpace(SimEtcd etcd)
     {
         var writer = etcd.StartClient("app", app => RepeatAsync(app, async () =>
@@ -177,7 +175,7 @@ internal abstract class ProductionCases(bool hasBug)
                     await ListAsync(invoker, range, new CallOptions(deadline: DeadlineOf(app)));
                 }
 
-                using var call = new Watch.WatchClient(invoker).Watch();
+                using var call = new Watch.WatchClient(invoker).Watch([new("hasleader", "true")]);
                 var watch = new WatchCreateRequest { Key = range.Key, RangeEnd = range.RangeEnd, PrevKv = true };
                 watch.StartRevision = _position + 1;
                 await call.RequestStream.WriteAsync(new WatchRequest { CreateRequest = watch });

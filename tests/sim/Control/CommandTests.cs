@@ -115,7 +115,7 @@ public sealed class CommandTests : IDisposable
             "test", Assembly, "--settings", "ci.runsettings", "--filter", ".TUnitTests", "--baseline", "known.txt",
             "--locks", "--strategy", "Pct3", "-n", "2");
         Assert.Equal(0, exitCode);
-        Assert.Matches("Set_up: .*explored waits, locks; not explored: fields.*\nThe test passed", output);
+        Assert.Matches("Set_up: .*; another 2 executions explored waits, locks.*\nThe test passed", output);
         Assert.Contains("ci.runsettings: the search ignores MaxCpuCount.", errors, StringComparison.Ordinal);
         Assert.Matches("known.txt:1: .* matches no test.*Save the file as UTF-8", errors);
     }

@@ -46,8 +46,9 @@ public sealed class RewritingTests
     {
         var references = new ReferenceResolver([AppContext.BaseDirectory, .. TestLoadContext.Frameworks]);
         var context = new AssemblyLoadContext("rewritten");
+        var changes = new Rewriting(ReportsUses: true, tellsAll, IsIsolated: tellsAll ? null : static _ => true);
         var (assembly, _, _) =
-            SharedUseWriter.Rewrite(path, first: 0, "unused.pdb", CodeOwner.Tests, tellsAll, references);
+            SharedUseWriter.Rewrite(path, first: 0, "unused.pdb", CodeOwner.Tests, changes, references);
         var methods = context.LoadFromStream(new MemoryStream(assembly)).GetTypes()
             .Select(Close)
             .OfType<Type>()

@@ -58,10 +58,12 @@ public sealed class FaultPatternTests
     [Fact]
     public void A_disturbance_without_a_link_is_incomplete()
     {
-        var result = Search(static world => world.Disturb(new() { Kinds = Disturbances.Reset, Machines = ["a"] }));
+        var result = Search(static world =>
+            world.Disturb(new() { Kinds = Disturbances.Reset, Patterns = FaultPatterns.None, Machines = ["a"] }));
 
         Assert.Equal(0, result.Injected(Disturbances.Reset));
         Assert.StartsWith("Disturb never injected a fault", result.Incomplete, StringComparison.Ordinal);
+        Assert.Throws<InvalidOperationException>(result.ThrowIfFailed);
     }
 
     [Fact]
@@ -99,10 +101,8 @@ public sealed class FaultPatternTests
     private static void AssertNeeds(FaultPatterns pattern, Disturbances kinds, Func<SimWorld, bool> occurs)
     {
         Assert.Equal("It occurs.", SearchWith(pattern).Failure?.Message);
-
-        var without = SearchWith(FaultPatterns.None);
-        without.ThrowIfFailed();
-        Assert.Contains($"{pattern}", without.Faults.Describe().Last(), StringComparison.Ordinal);
+        Assert.Equal("It occurs.", SearchWith(new DisturbanceOptions().Patterns).Failure?.Message);
+        SearchWith(FaultPatterns.None).ThrowIfFailed();
 
         SimulationResult SearchWith(FaultPatterns patterns) => Search(world =>
         {

@@ -1,6 +1,4 @@
 using Microsoft.Data.Sqlite;
-using Vigil.Sim.Control;
-using Vigil.Sim.RaceFinder;
 using Vigil.Sim.Testing;
 using Vigil.Tests.Support;
 using Xunit;
@@ -61,19 +59,46 @@ public sealed class MachineFileTests
         },
         executions: 2);
 
-    [Theory]
-    [InlineData(nameof(DeleteOutsideAsync), "machine deletes the real path")]
-    [InlineData(nameof(CreateDatabaseOutsideAsync), "outside.db; add the path to MachineOptions.Mounts")]
-    [Trait("Category", "Long")]
-    public async Task A_change_outside_the_disk_is_reported(string test, string expected)
-    {
-        var tests = await ControlledTests.OpenAsync(typeof(MachineFileTests).Assembly.Location, lists: false);
-        var result = await tests.SearchAsync(
-            $"{typeof(MachineFileTests).FullName}.{test}",
-            new ScheduleOptions { Escalates = false, Executions = 1 });
+    [Fact]
+    public Task Changes_of_real_paths_stay_on_the_disk_unless_they_are_shared() => OnMachines.CheckAsync(
+        static async world =>
+        {
+            var root = Directory.CreateTempSubdirectory();
+            var (empty, tree) = (root.CreateSubdirectory("empty").FullName, root.CreateSubdirectory("tree").FullName);
+            var (log, shared) = (Path.Combine(root.FullName, "log"), Path.Combine(root.FullName, "shared"));
+            Array.ForEach([log, Path.Combine(tree, "leaf")], static file => File.WriteAllText(file, "real"));
+            var machine = world.Start(
+                "machine",
+                _ =>
+                {
+                    CheckFileContract(empty);
+                    File.AppendAllText(log, " and more");
+                    File.WriteAllText(shared, "text");
+                    Directory.Delete(tree, recursive: true);
+                    Assert.Equal([empty, log, shared], Directory.GetFileSystemEntries(root.FullName).Order());
+                },
+                new MachineOptions { SharedPaths = [shared] });
+            await machine.Completion;
 
-        Assert.Contains(result.Remarks, remark => remark.Contains(expected, StringComparison.Ordinal));
-    }
+            Assert.Equal("real and more", await File.ReadAllTextAsync(machine.PathOf(log)));
+            var realFiles = Directory.GetFiles(root.FullName, "*", SearchOption.AllDirectories);
+            Assert.Equal(["real", "real", "text"], realFiles.Select(File.ReadAllText).Order());
+            await world.Start("other", void (_) => Assert.Equal("real", File.ReadAllText(log))).Completion;
+        },
+        executions: 2);
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public Task A_SQLite_database_at_a_real_path_is_on_the_disk() => OnMachines.CheckAsync(
+        static async world =>
+        {
+            var path = Path.Combine(Directory.CreateTempSubdirectory().FullName, "outside.db");
+            var machine = world.Start("machine", _ => CreateTable(path));
+            await machine.Completion;
+
+            Assert.Equal((false, true), (File.Exists(path), File.Exists(machine.PathOf(path))));
+        },
+        executions: 2);
 
     [Fact]
     [Trait("Category", "Long")]
@@ -122,19 +147,6 @@ public sealed class MachineFileTests
             Assert.True(starts[2].Uptime < starts[0].Uptime && starts[0].Uptime < starts[1].Uptime);
         },
         executions: 2);
-
-    private static Task DeleteOutsideAsync(SimWorld world)
-    {
-        var outside = Directory.CreateTempSubdirectory().FullName;
-        return world.Start("machine", _ => Directory.Delete(outside, recursive: true)).Completion;
-    }
-
-    private static async Task CreateDatabaseOutsideAsync(SimWorld world)
-    {
-        var outside = Directory.CreateTempSubdirectory();
-        await world.Start("machine", _ => CreateTable(Path.Combine(outside.FullName, "outside.db"))).Completion;
-        outside.Delete(recursive: true);
-    }
 
     private static void CreateTable(string source)
     {

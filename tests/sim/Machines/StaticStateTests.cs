@@ -10,7 +10,7 @@ using Xunit;
 
 namespace Vigil.Tests.Sim.Machines;
 
-/// <summary>Machines share static fields, which must not falsify a result or a trace.</summary>
+/// <summary>State that machines share must not falsify a result or a trace.</summary>
 [Trait("Category", "Long")]
 public sealed class StaticStateTests
 {
@@ -66,13 +66,16 @@ public sealed class StaticStateTests
         static async world =>
         {
             var (execution, ticks) = (++s_executions, s_ticks);
-            world.Start("machine", async _ =>
-            {
-                s_timer ??= new Timer(static _ => s_ticks++);
-                s_timer.Change(1500, Timeout.Infinite);
-                await using var own = new Timer(_ => Assert.Equal(s_executions, execution), null, 1000, 1000);
-                await Task.Delay(Timeout.Infinite);
-            });
+            world.Start(
+                "machine",
+                async _ =>
+                {
+                    s_timer ??= new Timer(static _ => s_ticks++);
+                    s_timer.Change(1500, Timeout.Infinite);
+                    await using var own = new Timer(_ => Assert.Equal(s_executions, execution), null, 1000, 1000);
+                    await Task.Delay(Timeout.Infinite);
+                },
+                new MachineOptions { SharesStatics = true });
             await Task.Delay(1000 * (3 + (execution % 5)));
 
             Assert.Equal(ticks + 1, s_ticks);

@@ -161,7 +161,7 @@ public sealed class FaultTests
             {
                 await ServeAsync(world, _ => Task.CompletedTask);
                 world.Start("client", process => Task.CompletedTask);
-                await world.Disturb(new DisturbanceOptions { Kinds = (Disturbances)127, FaultsMax = 3 });
+                await world.Disturb(new() { Kinds = (Disturbances)127, Patterns = FaultPatterns.None, FaultsMax = 3 });
                 Assert.All(world.Machines, machine => Assert.True(machine.IsAlive && !machine.IsPaused));
                 await world.Delay(TimeSpan.FromSeconds(1));
                 world.Check(await CallAsync(world, deadline: null, "other") != StatusCode.OK, "The story is wanted.");
@@ -222,6 +222,7 @@ public sealed class FaultTests
     private static Task PartitionAsync(SimWorld world, int seconds) => world.Disturb(new DisturbanceOptions
     {
         Kinds = Disturbances.Partition,
+        Patterns = FaultPatterns.None,
         FaultsMax = 1,
         QuietMax = TimeSpan.FromSeconds(1),
         Durations = [TimeSpan.FromSeconds(seconds)],

@@ -113,7 +113,10 @@ internal sealed record ValueSnapshot(string Structure, IReadOnlyList<object> Obj
             var snapshot = ReadParts(value, isExposed, items);
             _parents.RemoveAt(_parents.Count - 1);
             var type = value.GetType();
-            var hasIdentity = isExposed && !type.IsValueType
+
+            // A model's collection only stands for its items, and it doesn't matter who shares an empty array.
+            var isOnlyItems = value is Array { Length: 0 } || (!hasTypes && value is IEnumerable);
+            var hasIdentity = isExposed && !type.IsValueType && !isOnlyItems
                 && !DataFields.Overrides(type, nameof(Equals), typeof(object));
             return hasIdentity ? snapshot with { Objects = [value, .. snapshot.Objects] } : snapshot;
         }

@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Vigil.Sim.Engine;
 
 /// <summary>
-/// Plans a search of faults: it records executions without faults, tries each distinct call with each fault, and samples
-/// combinations of faults.
+/// Plans a search of faults: it records executions without faults, tries each distinct call with each fault, and
+/// samples combinations of faults.
 /// </summary>
 /// <remarks>
 /// The three kinds of executions take turns, so that a small budget has all of them. The plan doesn't depend on the

@@ -54,8 +54,8 @@ internal sealed class Findings(bool tracksExceptions)
 
     /// <summary>The first exception of a task that was collected unobserved; null when none is known yet.</summary>
     /// <remarks>
-    /// Read this property after an execution that has called <see cref="BeforeKill"/>. A task that only a kill has made
-    /// unreachable doesn't count, because its process might have awaited it.
+    /// A task that only a kill has made unreachable doesn't count, because its process might have awaited it. Without
+    /// <see cref="BeforeKill"/>, the other tasks of a killed process can be missing too.
     /// </remarks>
     public Broken? UnobservedException
     {
@@ -72,14 +72,14 @@ internal sealed class Findings(bool tracksExceptions)
         }
     }
 
-    /// <summary>Whether any failed task was collected unobserved, even after the kill of its process.</summary>
-    public bool SuspectsUnobserved
+    /// <summary>Describes the failed tasks that were collected unobserved, even after a kill; empty for none.</summary>
+    public string Suspects
     {
         get
         {
             lock (_lock)
             {
-                return _unobserved.Count > 0;
+                return string.Join('\n', _unobserved.Select(static one => one.Origin.Site).Distinct().Order());
             }
         }
     }
@@ -187,7 +187,7 @@ internal sealed class Findings(bool tracksExceptions)
                 + $"{where}, and nothing awaited the failed task.");
         lock (_lock)
         {
-            _unobserved.Add((origin, broken, origin.Lane.Process.IsAlive));
+            _unobserved.Add((origin with { Site = $"{type} in {where}" }, broken, origin.Lane.Process.IsAlive));
         }
     }
 
@@ -233,5 +233,8 @@ internal sealed class Findings(bool tracksExceptions)
         }
     }
 
-    private sealed record Origin(Findings Findings, Lane Lane, int Order);
+    private sealed record Origin(Findings Findings, Lane Lane, int Order)
+    {
+        public string Site { get; init; } = "";
+    }
 }

@@ -73,7 +73,7 @@ internal sealed partial class Secrets
         && !Path.Exists(value)
         && (SecretName().IsMatch(name) || (!PublicName().IsMatch(name) && RandomText().IsMatch(value)));
 
-    [GeneratedRegex("(KEY|TOKEN|SECRET|PASS|PASSWORD|PASSWD|PASSPHRASE|_PWD|CREDENTIAL)S?($|_)", RegexOptions.IgnoreCase)]
+    [GeneratedRegex("(KEY|TOKEN|SECRET|PASS(WORD|WD|PHRASE)?|_PWD|CREDENTIAL)S?($|_)", RegexOptions.IgnoreCase)]
     private static partial Regex SecretName();
 
     [GeneratedRegex(
@@ -85,14 +85,16 @@ internal sealed partial class Secrets
     [GeneratedRegex(@"^(?!/|\w+://|\w:\\)((?=.*\d)(?=.*[A-Za-z])\S{8,}|\S{20,})$")]
     private static partial Regex RandomText();
 
-    /// <summary>A value in a URL's query, the password of a URL, a bearer token, or a value named as a secret.</summary>
+    /// <summary>A value in a URL's query, a bearer token, or a password in a URL, a setting or JSON.</summary>
+    /// <remarks>A token that is a number is a fencing token, which explains a failure.</remarks>
     [GeneratedRegex(
         """
         (?<=[^\s?]\?([^\s?]*&)?[\w.%\[\]-]+=)[^\s&"',]+
         | (?<=://[^\s/:@]+:)[^\s/@]+(?=@)
         | (?<=\bBearer\ )[\w.~+/=-]{8,}
         | (?<=\b(password|pwd)=)[^\s;&"']+
-        | (?<="(password|secret|token)":\ ?")[^"]+
+        | (?<="(password|secret)":\ ?")[^"]+
+        | (?<="token":\ ?")(?!\d+")[^"]+
         """,
         RegexOptions.IgnoreCase | RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex Credential();

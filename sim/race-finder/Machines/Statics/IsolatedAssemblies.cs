@@ -7,8 +7,8 @@ namespace Vigil.Sim.RaceFinder;
 internal sealed class IsolatedAssemblies(string tests)
 {
     /// <summary>
-    /// The beginnings of the names of the platform's packages. The shared frameworks use their static objects, and their
-    /// static fields are mostly caches that take long to fill.
+    /// The beginnings of the names of the platform's packages. The shared frameworks use their static objects, and
+    /// their static fields are mostly caches that take long to fill.
     /// </summary>
     private static readonly string[] Platform = ["System", "Microsoft", "Grpc", "Google", "FSharp", "SQLitePCLRaw"];
 

@@ -134,8 +134,9 @@ internal static class StaticFields
         {
             ControlledThreads.Machines?.World.Fail(
                 "Static fields are not shared",
-                $"{Current.Name} reads {used.Type.Name}.{field.TrimStart('<').Split('>')[0]}. {writer.Name} has changed "
-                + "only its own copy of that field. Pass the state in a variable, or set MachineOptions.SharesStatics.");
+                $"{Current.Name} reads {used.Type.Name}.{field.TrimStart('<').Split('>')[0]}. {writer.Name} has "
+                + "changed only its own copy of that field. Pass the state in a variable, or set "
+                + "MachineOptions.SharesStatics.");
         }
     });
 }

@@ -128,8 +128,9 @@ internal sealed class StaticsWriter
             && !_module.GetAssemblyRefs().Any(static one => one.Name.StartsWith("TUnit")))
         {
             _module.GlobalType.Methods.Add(NewMethod(constructor.Name, constructor.Attributes, Report(added)));
-            (constructor.Name, constructor.Attributes) = (Initializer, MethodAttributes.Assembly | MethodAttributes.Static);
-            added.Methods.Add(NewMethod(Initializer, constructor.Attributes, [OpCodes.Call.ToInstruction(constructor)]));
+            const MethodAttributes Internal = MethodAttributes.Assembly | MethodAttributes.Static;
+            (constructor.Name, constructor.Attributes) = (Initializer, Internal);
+            added.Methods.Add(NewMethod(Initializer, Internal, [OpCodes.Call.ToInstruction(constructor)]));
         }
     }
 

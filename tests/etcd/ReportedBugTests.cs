@@ -1,0 +1,40 @@
+using Vigil.Sim.Etcd;
+using Vigil.Tests.Etcd.Consumers;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Vigil.Tests.Etcd;
+
+/// <summary>With the default settings, reported kinds of bugs are found, and the corrected programs pass.</summary>
+[Trait("Category", "Long")]
+public sealed class ReportedBugTests(ITestOutputHelper output)
+{
+    public static TheoryData<string> Kinds { get; } =
+    [
+        .. typeof(ReportedLeaseCases).GetMethods().Concat(typeof(ReportedDataCases).GetMethods())
+            .Where(static method => method.IsDefined(typeof(EtcdPropertyAttribute), inherit: false))
+            .Select(static method => method.Name),
+    ];
+
+    /// <summary>The default search misses one kind. docs/results/other-packages.md says so.</summary>
+    public static TheoryData<string> FoundKinds { get; } =
+        [.. Kinds.Where<string>(static kind => kind != nameof(ReportedDataCases.SkipsAheadAfterSilence))];
+
+    [Theory]
+    [MemberData(nameof(FoundKinds))]
+    public async Task The_bug_is_found(string kind)
+    {
+        var report = await Find<BuggyLeases, BuggyData>(kind).FailAsync();
+        output.WriteLine(report);
+        Assert.Matches("(All|Contains|Equal|Single|True)Exception", report);
+    }
+
+    [Theory]
+    [MemberData(nameof(Kinds))]
+    public async Task The_corrected_program_passes(string kind) =>
+        output.WriteLine(await Find<CorrectedLeases, CorrectedData>(kind).CheckAsync(Cases.Settings));
+
+    private static EtcdTest Find<TLeases, TData>(string kind) => typeof(TLeases).GetMethod(kind) is null
+        ? Cases.Of<TData>(kind, canUseMachines: true)
+        : Cases.Of<TLeases>(kind, canUseMachines: true);
+}
