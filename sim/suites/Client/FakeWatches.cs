@@ -31,9 +31,9 @@ internal sealed class FakeWatches(
         var (asked, hasLeft) = (0, false);
         var bell = new TaskCompletionSource();
         history.Changed += Ring;
+        var reading = ReadAsync();
         try
         {
-            var reading = ReadAsync();
             while (!hasLeft)
             {
                 var wake = bell.Task;
@@ -62,6 +62,13 @@ internal sealed class FakeWatches(
         finally
         {
             history.Changed -= Ring;
+
+            // If a write has failed, the call ends with that error, and the reader's error adds nothing.
+            _ = reading.ContinueWith(
+                static read => read.Exception,
+                CancellationToken.None,
+                TaskContinuationOptions.OnlyOnFaulted | TaskContinuationOptions.ExecuteSynchronously,
+                TaskScheduler.Default);
         }
 
         void Ring()
