@@ -25,6 +25,7 @@ public sealed class DrawnFieldsTests
         for (var seed = 1UL; seed <= 600; seed++)
         {
             Visit(scopes[seed % 3].Draw(new ChoiceStream(new RandomWalk(seed))));
+            Visit(Guarantee.All[(int)seed % Guarantee.All.Count].Draw(new ChoiceStream(new RandomWalk(seed))));
         }
 
         var types = typeof(ScriptStep).Assembly.GetTypes().Where(static type => type.IsSubclassOf(typeof(ScriptStep)))
