@@ -97,25 +97,25 @@ internal sealed class Narrowing(Support support, bool hasGrants)
     private GetStep Narrow(GetStep get)
     {
         var (key, count) = Keeps(KeyRanges) ? RangeOf(get.Key, get.Count) : (0, AllKeys);
+
+        // With a target but no order, etcd applies the limit before it sorts.
+        var (order, target) = get.Order == 0 ? default : ReadOrders.All[get.Order - 1];
+        var canLimit = order != SortOrder.None || target == SortTarget.Key || !Has(Sorting);
         var isKept = (!get.IsExact || Has(Validation)) && get.Number switch
         {
             ReadNumber.None => false,
             ReadNumber.Revision => !get.IsExact || Keeps(FutureRevisions),
-            ReadNumber.Limit => Keeps(Limits),
+            ReadNumber.Limit => Keeps(Limits, when: canLimit),
             _ => Keeps(RevisionFilters),
         };
 
-        // With a target but no order, etcd applies the limit before it sorts.
-        var (order, target) = get.Order == 0 ? default : ReadOrders.All[get.Order - 1];
-        var hasLimit = get.Limit > 0 || get.Number == ReadNumber.Limit;
-        order = order == SortOrder.None && target != SortTarget.Key && hasLimit ? SortOrder.Ascend : order;
         var isSorted = Keeps(Sorting, when: (order, target) != (SortOrder.None, SortTarget.Key));
         return new GetStep(key, count, get.Back < 0 && !Keeps(FutureRevisions) ? 0 : get.Back, Limit: 0)
         {
-            Limit = Keeps(Limits, when: get.Limit > 0) ? get.Limit : 0,
+            Limit = Keeps(Limits, when: canLimit && get.Limit > 0) ? get.Limit : 0,
             CountOnly = Keeps(Limits, when: get.CountOnly),
             Serializable = get.Serializable,
-            Order = isSorted ? ReadOrders.All.Index().First(one => one.Item == (order, target)).Index + 1 : 0,
+            Order = isSorted ? get.Order : 0,
 
             // The versions of etcd differ in whether they omit the lease with the value.
             KeysOnly = Keeps(KeysOnly, when: get.KeysOnly && !(hasGrants && Has(Leases))),
