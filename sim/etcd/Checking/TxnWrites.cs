@@ -4,7 +4,10 @@ using Vigil.Sim.Harness;
 namespace Vigil.Sim.Etcd;
 
 /// <summary>The writes in one branch of a transaction, so that no key is written twice.</summary>
-/// <remarks>etcd rejects such a transaction, but it misses some conflicts between nested transactions.</remarks>
+/// <remarks>
+/// etcd rejects such a transaction. It misses some conflicts between nested transactions, and each conflict with a
+/// deletion that has no upper bound. Another store can reject those too, so no case has them.
+/// </remarks>
 /// <param name="mayClash">Whether to allow conflicts, because the transaction is meant to be rejected.</param>
 internal sealed class TxnWrites(bool mayClash)
 {
@@ -24,9 +27,10 @@ internal sealed class TxnWrites(bool mayClash)
     public bool TryPut(int number)
     {
         var key = EdgeCaseKeys.KeyOf(number);
-        var isFree = !Puts.Contains(key) && !Deletes.Exists(range => range.Contains(key));
+        var deletions = Deletes.FindAll(range => range.Contains(key));
+        var isFree = !Puts.Contains(key) && deletions.Count == 0;
         Puts.Add(key);
-        return isFree || mayClash;
+        return isFree || (mayClash && !deletions.Exists(static range => range.IsUnbounded));
     }
 
     /// <summary>Adds a deletion, unless it conflicts with an earlier put.</summary>
@@ -34,6 +38,6 @@ internal sealed class TxnWrites(bool mayClash)
     {
         var range = EdgeCaseKeys.RangeOf(key, count);
         Deletes.Add(range);
-        return !Puts.Exists(put => range.Contains(put)) || mayClash;
+        return !Puts.Exists(put => range.Contains(put)) || (mayClash && !range.IsUnbounded);
     }
 }
