@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Vigil.Raft;
 using Vigil.Sim.Engine;
 using Vigil.Sim.Harness;
@@ -13,6 +14,7 @@ internal sealed class StorageUser(
 {
     private readonly DiskUsageCheck _room = new(store, image);
     private Task _saving = Task.CompletedTask;
+    private ExceptionDispatchInfo? _saveFailure;
 
     /// <summary>Whether an append takes several writes, of which a crash may keep only the first.</summary>
     public bool IsSplit { get; init; }
@@ -40,6 +42,7 @@ internal sealed class StorageUser(
         }
 
         await _saving;
+        _saveFailure?.Throw();
     }
 
     /// <summary>Kills the process within the next few steps.</summary>
@@ -141,9 +144,17 @@ internal sealed class StorageUser(
     {
         var begun = _room.Begin();
         Log(() => $"saves a snapshot at index {snapshot.Index}");
-        await store.SaveSnapshotAsync(snapshot);
-        truth.Save(snapshot.Index);
-        _room.Saved(begun);
+        try
+        {
+            await store.SaveSnapshotAsync(snapshot);
+            truth.Save(snapshot.Index);
+            _room.Saved(begun);
+        }
+        catch (IOException failure)
+        {
+            // Another operation can fail first, and then nothing awaits this task.
+            _saveFailure = ExceptionDispatchInfo.Capture(failure);
+        }
     }
 
     private async ValueTask ReadAsync()
