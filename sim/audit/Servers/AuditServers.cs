@@ -11,8 +11,10 @@ namespace Vigil.Sim.Audit;
 /// </summary>
 internal abstract class AuditServers : IAsyncDisposable
 {
+    /// <summary>The time for a call before a round. The first call of a process is slow on a busy computer.</summary>
+    protected static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(10);
+
     private static readonly TimeSpan Quick = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(10);
 
     private readonly List<TcpProxy> _proxies = [];
     private readonly VigilClient[] _operators;
@@ -22,11 +24,7 @@ internal abstract class AuditServers : IAsyncDisposable
     protected AuditServers(IReadOnlyList<string> urls)
     {
         _urls = [.. urls];
-        _operators =
-        [
-            .. urls.Select(url => VigilChannel.Connect(
-                [url], new VigilClientOptions { RequestTimeout = Quick, AttemptsMax = 1 }, new VigilChannelOptions())),
-        ];
+        _operators = [.. urls.Select(static url => Connect(url, Quick))];
     }
 
     /// <summary>The number of members.</summary>
@@ -200,6 +198,10 @@ internal abstract class AuditServers : IAsyncDisposable
             await one.DisposeAsync();
         }
     }
+
+    /// <summary>Creates a client of one member, which tries each call once.</summary>
+    protected static VigilClient Connect(string url, TimeSpan timeout) => VigilChannel.Connect(
+        [url], new VigilClientOptions { RequestTimeout = timeout, AttemptsMax = 1 }, new VigilChannelOptions());
 
     private static AuditException NotOurs(string what) => new(
         $"An audit can't {what} members given by --endpoints: use --etcd or --server instead.");

@@ -89,9 +89,10 @@ internal sealed class RunningServers(IReadOnlyList<string> urls) : AuditServers(
 
     private async Task<T> CallAsync<T>(int member, string method, Func<VigilClient, Task<T>> call)
     {
+        await using var client = Connect(_urls[member], ProbeTimeout);
         try
         {
-            return await call(Operator(member));
+            return await call(client);
         }
         catch (RpcException failure)
         {

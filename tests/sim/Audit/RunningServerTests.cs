@@ -1,7 +1,7 @@
 using Vigil.Server.Hosting;
 using Vigil.Sim.Audit;
-using Vigil.Sim.Etcd;
 using Vigil.Sim.Harness;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Audit;
@@ -20,7 +20,7 @@ public sealed class RunningServerTests
         ];
         var story = new AuditPlan(1, [new([.. steps.Select(step => new AuditStep(step))])], []);
         await using var host = await VigilHost.StartForTestAsync();
-        var target = AuditTarget.Of(host.Urls, mayWipe: true, new RoundOptions { Excluded = AdapterFeatures.Sorting });
+        var target = AuditTarget.Of(host.Urls, mayWipe: true, new RoundOptions());
 
         await target.RunAsync(story);
         var second = await target.RunAsync(story);
@@ -28,6 +28,19 @@ public sealed class RunningServerTests
         Assert.Empty(second.Violations);
         Assert.Empty(second.Complaints);
         Assert.Equal(1, second.History.Operations[0].Outcome.Response?.Revision);
-        Assert.Equal(["Sorting, because of an exclusion"], second.LeftOut);
+        Assert.Empty(second.LeftOut);
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task The_report_lists_an_excluded_feature()
+    {
+        await using var host = await VigilHost.StartForTestAsync();
+
+        var (code, output, _) = SimProcessRun.Run(
+            "audit", "--endpoints", host.Urls[0], "--without", "Sorting", "--rounds", "1", "--round-seconds", "1");
+
+        Assert.Contains("Sorting, because of an exclusion", output, StringComparison.Ordinal);
+        Assert.Equal(0, code);
     }
 }
