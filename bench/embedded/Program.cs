@@ -7,7 +7,6 @@ var adapters = new Dictionary<string, Func<string, Task<IStore>>>
     ["Vigil"] = VigilAdapter.OpenAsync,
     ["SQLite"] = directory => Task.FromResult<IStore>(new SqliteAdapter(directory)),
     ["RocksDB"] = directory => Task.FromResult<IStore>(new RocksDbAdapter(directory)),
-    ["LMDB"] = directory => Task.FromResult<IStore>(new LmdbAdapter(directory)),
 };
 
 // A child process runs one phase. It skips the parser, which would add to the memory that it measures.
