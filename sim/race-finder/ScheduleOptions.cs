@@ -28,7 +28,8 @@ public sealed record ScheduleOptions
     /// <remarks>The time for shrinking a failure is not counted.</remarks>
     public TimeSpan? Time { get; init; }
 
-    /// <summary>Gets or sets the real-time limit for shrinking a failure. The default is 10 seconds.</summary>
+    /// <summary>Gets or sets the time limit for shrinking a failure. The default is 10 seconds.</summary>
+    /// <remarks>While the process waits for a processor, shrinking continues for up to ten times as long.</remarks>
     public TimeSpan ShrinkTime { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>

@@ -6,9 +6,12 @@ namespace Vigil.Sim.RaceFinder;
 /// <summary>Runs a failing test again to learn whether its schedule matters, and which part of it.</summary>
 /// <param name="test">The test.</param>
 /// <param name="options">The options of its search.</param>
-/// <param name="time">The real time that shrinking may take. The other questions get half of it each.</param>
+/// <param name="time">The time that shrinking may take. The other questions get half of it each.</param>
 internal sealed class FailureAnalysis(Func<SimWorld, Task> test, SimulationOptions options, TimeSpan time)
 {
+    /// <summary>How many times longer the analysis can take on a busy machine, or with a test that waits.</summary>
+    public const int MaxSlowdown = 10;
+
     /// <summary>The number of other schedules that must fail too before all are taken to.</summary>
     private const int Probes = 30;
 
@@ -61,9 +64,9 @@ internal sealed class FailureAnalysis(Func<SimWorld, Task> test, SimulationOptio
             ControlledThreads.Plan = ControlledThreads.Plan with { HasUniqueGuids = true };
         }
 
-        FailsAlways = execution == 1 && inputs.Count == 0 && FailsUnderAll(seed, After(time / 2));
-        var isOver = After(FailsAlways ? time / 10 : time);
-        var isInputOver = After(time * 0.7);
+        FailsAlways = execution == 1 && inputs.Count == 0 && FailsUnderAll(seed, AfterWork(time / 2));
+        var isOver = AfterWork(FailsAlways ? time / 10 : time);
+        var isInputOver = AfterWork(time * 0.7);
         Limit = FailsAlways ? FindLimit(found) : null;
         var narrowed = Narrow(found, isOver);
         if (inputs.Count > 0)
@@ -73,11 +76,11 @@ internal sealed class FailureAnalysis(Func<SimWorld, Task> test, SimulationOptio
 
         var failure = TestFailures.Shrink(narrowed, seed, options, test, execution, isOver);
         IsCutShort = !FailsAlways && isOver();
-        NeedsItsSchedule = failure.IsDeterministic && !FailsAlways && !FailsUnderAll(seed, After(time / 2))
+        NeedsItsSchedule = failure.IsDeterministic && !FailsAlways && !FailsUnderAll(seed, AfterWork(time / 2))
             && Run(new ReplayChooser(failure.Schedule.Choices, isStrict: true)).Broken?.Key == found.Broken?.Key;
         Cause = FailsAlways || failure.Lines.Any(static line => line.IsOfSearch)
             ? null
-            : TestFailures.RankCauses(failure.Schedule, test, After(time / 2));
+            : TestFailures.RankCauses(failure.Schedule, test, AfterWork(time / 2));
         return failure;
     }
 
@@ -86,6 +89,15 @@ internal sealed class FailureAnalysis(Func<SimWorld, Task> test, SimulationOptio
     {
         var begin = TimeProvider.System.GetTimestamp();
         return () => TimeProvider.System.GetElapsedTime(begin) >= limit;
+    }
+
+    /// <summary>Like <see cref="After"/>, but lasts until the process has also used that much processor time.</summary>
+    /// <remarks>A busy machine thus gives the same trace as an idle one.</remarks>
+    private static Func<bool> AfterWork(TimeSpan limit)
+    {
+        var (begin, cpuAtBegin) = (TimeProvider.System.GetTimestamp(), Environment.CpuUsage.TotalTime);
+        return () => TimeProvider.System.GetElapsedTime(begin) is var elapsed && elapsed >= limit
+            && (Environment.CpuUsage.TotalTime - cpuAtBegin >= limit || elapsed / MaxSlowdown >= limit);
     }
 
     private static List<string> PausesIn(TestReport report) =>

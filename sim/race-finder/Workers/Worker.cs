@@ -98,7 +98,7 @@ internal sealed class Worker(string host)
         request = request with { Mark = mark, Folder = worker.Folder, Parameters = worker.Parameters };
         var patience = request.WaitsForDebugger || request.ShrinkTime.TotalDays > 1
             ? Timeout.InfiniteTimeSpan
-            : MaxSilence + (request.ShrinkTime * 3);
+            : MaxSilence + (request.ShrinkTime * 3 * FailureAnalysis.MaxSlowdown);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop);
         await using var stopping = end.Token.Register(() => process.Kill(entireProcessTree: true));
         end.CancelAfter(patience);
