@@ -12,14 +12,14 @@ internal abstract class ScopeSpace<TState, TAction>(Situations required) : State
     public override int MaxDepth => 500;
 
     /// <inheritdoc/>
-    public override IReadOnlyList<string> Unreached => (required & ~Reached).Names();
+    public override IReadOnlyList<string> Unreached => (required & ~Reached.All).Names();
 
     /// <inheritdoc/>
     public override StateViolation Endless =>
         Violations.NeverRests($"The system has not come to rest after {MaxDepth} steps.");
 
     /// <summary>The situations that have occurred in any state or transition so far.</summary>
-    protected Situations Reached { get; set; }
+    protected ReachedSituations Reached { get; } = new();
 
     /// <inheritdoc/>
     public override StateViolation Describe(Exception thrown) => Violations.Of(thrown);

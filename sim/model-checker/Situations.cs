@@ -1,3 +1,5 @@
+using Vigil.Sim.Engine;
+
 namespace Vigil.Sim.ModelChecker;
 
 /// <summary>The situations that a scope can require, so that it doesn't pass merely because nothing happened.</summary>
@@ -80,7 +82,9 @@ internal enum Situations
 /// <summary>Names situations.</summary>
 internal static class SituationNames
 {
+    private static readonly Memo<Situations, string[]> Known =
+        new(static situations => situations == Situations.None ? [] : $"{situations}".Split(", "));
+
     /// <summary>Returns the name of each situation of a set.</summary>
-    public static string[] Names(this Situations situations) =>
-        situations == Situations.None ? [] : $"{situations}".Split(", ");
+    public static string[] Names(this Situations situations) => Known[situations];
 }

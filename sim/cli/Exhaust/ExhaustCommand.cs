@@ -6,6 +6,7 @@ using Vigil.Sim.ModelChecker;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Suites;
 using Vigil.Sim.Sweeps;
+using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Cli;
 
@@ -46,6 +47,14 @@ internal static class ExhaustCommand
         HelpName = "seconds",
     };
 
+    private static readonly Option<int> Workers = new("--workers")
+    {
+        Description = "The number of threads of a state search. The default is one per core. The number does not "
+            + "change the result.",
+        DefaultValueFactory = static _ => new StateSearchOptions().Workers,
+        HelpName = "count",
+    };
+
     private static readonly Option<int> More = new("--more")
     {
         Description = "The number of additional proposals in a Raft scope.",
@@ -80,7 +89,7 @@ internal static class ExhaustCommand
             + "A violation is saved as a shortest trace. The scopes put, compact, blocked and reconnect instead run "
             + "all interleavings of a fixed workload.")
         {
-            Only, Mutant, AllMutants, Estimates, Sample, Budget, States, Seconds, More,
+            Only, Mutant, AllMutants, Estimates, Sample, Budget, States, Seconds, Workers, More,
         };
         BoundOptions.AddTo(command, Only);
         command.Needs(Estimates, "only has an effect with --estimate.", Sample);
@@ -118,6 +127,11 @@ internal static class ExhaustCommand
                 return ExitCodes.Unusable;
             }
 
+            if (parsed.GetValue(Workers) is < 1 or > ThreadWorkers.MaxCount)
+            {
+                return SearchOptions.ReportError($"--workers must be from 1 to {ThreadWorkers.MaxCount}.");
+            }
+
             var strategies = parsed.GetValue(Estimates) ?? [];
             if (strategies.Except(Searches.All).Any())
             {
@@ -133,14 +147,14 @@ internal static class ExhaustCommand
                 return ExitCodes.Unusable;
             }
 
-            if ((stateScopes.Count == 0 && IsGiven(parsed, States, Seconds))
+            if ((stateScopes.Count == 0 && IsGiven(parsed, States, Seconds, Workers))
                 || (!stateScopes.OfType<SmallScope>().Any() && IsGiven(parsed, More))
                 || (scopes.Count == 0 && IsGiven(parsed, Estimates)))
             {
                 return SearchOptions.ReportError(
-                    $"An option doesn't apply to the scope {name}. --states and --seconds apply only to state "
-                    + "searches, --more only to Raft scopes, and --estimate only to the scopes put, compact, blocked "
-                    + "and reconnect.");
+                    $"An option doesn't apply to the scope {name}. --states, --seconds and --workers apply only "
+                    + "to state searches, --more only to Raft scopes, and --estimate only to the scopes put, compact, "
+                    + "blocked and reconnect.");
             }
 
             if (BoundOptions.FindError(parsed, stateScopes is [var only] ? only : null) is { } error)
@@ -180,7 +194,7 @@ internal static class ExhaustCommand
                 IStateScope bounded = scope is SmallScope raft
                     ? raft.WithMore(parsed.GetValue(More))
                     : BoundOptions.Apply(parsed, (WatchScope)scope);
-                var search = new StateRun(bounded, parsed.GetValue(States), time);
+                var search = new StateRun(bounded, parsed.GetValue(States), time, parsed.GetValue(Workers));
                 var bug = new ActiveMutant(ScopeBugs.Find(scope, mutant));
                 code = Math.Max(code, parsed.GetValue(AllMutants) ? search.ShowMutants() : search.Run(bug));
             }

@@ -11,7 +11,8 @@ namespace Vigil.Sim.Cli;
 /// <param name="scope">The scope.</param>
 /// <param name="maxStates">The value of <c>--states</c>; null if the option is not given.</param>
 /// <param name="time">The value of <c>--seconds</c>; null if the option is not given.</param>
-internal sealed class StateRun(IStateScope scope, int? maxStates, TimeSpan? time)
+/// <param name="workers">The value of <c>--workers</c>.</param>
+internal sealed class StateRun(IStateScope scope, int? maxStates, TimeSpan? time, int workers)
 {
     /// <summary>Some Raft scopes don't fit into memory.</summary>
     private const int DefaultStatesPerRaftScript = 3_000_000;
@@ -94,8 +95,14 @@ internal sealed class StateRun(IStateScope scope, int? maxStates, TimeSpan? time
         var clock = TimeProvider.System;
         var started = clock.GetTimestamp();
         var lastProgress = started;
-        var result = scope.CreateSpace().Search(
-            new() { MaxStates = MaxStates, Time = time, Stop = Termination.Stop, OnProgress = ShowProgress });
+        var result = scope.CreateSpace().Search(new()
+        {
+            MaxStates = MaxStates,
+            Time = time,
+            Workers = workers,
+            Stop = Termination.Stop,
+            OnProgress = ShowProgress,
+        });
         var seconds = clock.GetElapsedTime(started).TotalSeconds;
         return (result, string.Create(CultureInfo.InvariantCulture, $"{seconds:n1} s"));
 

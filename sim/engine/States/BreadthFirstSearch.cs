@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
 using Vigil.Seams;
 using Vigil.Sim.Testing;
@@ -7,13 +8,25 @@ namespace Vigil.Sim.Engine;
 /// <summary>Searches a state space breadth first, so that a counterexample is as short as possible.</summary>
 /// <remarks>
 /// States are numbered in the order of their discovery, which is also the order of their expansion. Only two levels of
-/// states are in memory. An earlier state leaves only its hash, its parent and its fair transitions.
+/// states are in memory. An earlier state leaves only its hash, its parent and its fair transitions. Workers
+/// expand blocks of a level. One thread numbers the successors in the order of the blocks, so the result doesn't depend
+/// on the number of workers.
 /// </remarks>
 internal sealed class BreadthFirstSearch<TState, TAction>(StateSpace<TState, TAction> space, StateSearchOptions options)
 {
-    /// <summary>The number of expanded states between two looks at the clock and the heap.</summary>
+    /// <summary>The number of expanded states between two looks at the clock.</summary>
     private const int CheckInterval = 64;
 
+    /// <summary>The number of successors whose slots are loaded together.</summary>
+    private const int PrefetchCount = 64;
+
+    /// <summary>The blocks of a level for each worker, as far as the limits of their size allow.</summary>
+    private const int BlocksPerWorker = 8;
+    private const int MinBlockStates = 32;
+    private const int MaxBlockStates = 4096;
+
+    private readonly IWorkers _workers = ThreadWorkers.Of(options.Workers);
+    private readonly ConcurrentBag<ExpandedBlock<TState, TAction>> _idleBlocks = [];
     private readonly long _start = Watchdog.RealClock.GetTimestamp();
     private readonly StateNumbers _numbers = new();
     private readonly StateGraph _graph = new();
@@ -29,7 +42,6 @@ internal sealed class BreadthFirstSearch<TState, TAction>(StateSpace<TState, TAc
     /// <summary>Runs the search. Call this method once.</summary>
     public StateSearchResult Run()
     {
-        // A state can hold the ID of its thread, so the audit must run on the same thread as the search.
         StateSearchResult? result = null;
         Watchdog.GuardSteps(() => result = Search());
         return result ?? throw Invariant.Unreachable("A search that ends has a result.");
@@ -70,7 +82,7 @@ internal sealed class BreadthFirstSearch<TState, TAction>(StateSpace<TState, TAc
         {
             foreach (var initial in space.InitialStates)
             {
-                Discover(initial, StateGraph.NoParent);
+                Discover(initial, space.Hash(initial), StateGraph.NoParent);
             }
         }
         catch (Exception thrown) when (StateSpace.IsFailure(thrown))
@@ -98,81 +110,97 @@ internal sealed class BreadthFirstSearch<TState, TAction>(StateSpace<TState, TAc
             return;
         }
 
-        foreach (ref readonly var state in CollectionsMarshal.AsSpan(_level))
+        var level = _level;
+        var size = Math.Clamp(level.Count / (BlocksPerWorker * options.Workers), MinBlockStates, MaxBlockStates);
+        var count = ((level.Count - 1) / size) + 1;
+        var workers = count == 1 ? OneWorker.Instance : _workers;
+        foreach (var block in workers.InOrder(count, Expand))
         {
-            _limit = _failure is null ? FindLimit() : StateSearchLimit.None;
-            if (_limit != StateSearchLimit.None || !TryExpand(state))
+            if (!TryAdd(block))
             {
                 return;
             }
 
+            _idleBlocks.Add(block);
+        }
+
+        ExpandedBlock<TState, TAction> Expand(int index)
+        {
+            var block = _idleBlocks.TryTake(out var idle) ? idle : new ExpandedBlock<TState, TAction>(space);
+            var (first, takesActions) = (index * size, Volatile.Read(ref _failure) is null);
+            Watchdog.GuardSteps(() => block.Expand(
+                CollectionsMarshal.AsSpan(level).Slice(first, Math.Min(size, level.Count - first)),
+                takesActions,
+                done => takesActions && done % CheckInterval == 0 && FindInterruption() != StateSearchLimit.None));
+            return block;
+        }
+    }
+
+    private StateSearchLimit FindInterruption() => options.Stop.IsCancellationRequested ? StateSearchLimit.Stop
+        : Watchdog.RealClock.GetElapsedTime(_start) >= options.Time ? StateSearchLimit.Time
+        : StateSearchLimit.None;
+
+    /// <summary>Adds the states of a block in order, and returns whether the level continues.</summary>
+    private bool TryAdd(ExpandedBlock<TState, TAction> block)
+    {
+        // After a failing action, the other states of the level are still checked. Their paths are one step shorter.
+        var taken = 0;
+        foreach (var state in block.States)
+        {
+            if (_failure is null && _numbers.Count > options.MaxStates)
+            {
+                _limit = StateSearchLimit.States;
+                return false;
+            }
+
+            for (var index = 0; index < state.ActionCount && _failure is null; index++)
+            {
+                AddTransition(block, taken++, index, state);
+            }
+
+            _graph.EndExpansion(space.HasGoals ? state.UnmetGoals : null);
             _expanded++;
         }
-    }
 
-    private StateSearchLimit FindLimit()
-    {
-        if (_numbers.Count > options.MaxStates)
-        {
-            return StateSearchLimit.States;
-        }
-
-        if (_expanded % CheckInterval != 0)
-        {
-            return StateSearchLimit.None;
-        }
-
-        options.OnProgress?.Invoke(_numbers.Count);
-        return options.Stop.IsCancellationRequested ? StateSearchLimit.Stop
-            : Watchdog.RealClock.GetElapsedTime(_start) >= options.Time ? StateSearchLimit.Time
-            : Watchdog.HeapExceeds(options.MaxHeapBytes) ? StateSearchLimit.Memory
-            : StateSearchLimit.None;
-    }
-
-    /// <returns>False if the state itself violates a property.</returns>
-    private bool TryExpand(in TState state)
-    {
-        int fairCount;
-        try
-        {
-            fairCount = space.Expand(state, _actions);
-        }
-        catch (Exception thrown) when (StateSpace.IsFailure(thrown))
+        if (block.FailedState is { } thrown)
         {
             _failure = new Failure(space.Describe(thrown), _graph.PathTo(_expanded));
             return false;
         }
 
-        // After a failing action, the other states of the level are still checked. Their paths are one step shorter.
-        for (var index = 0; index < _actions.Count && _failure is null; index++)
-        {
-            Take(state, index, isFair: index < fairCount);
-        }
-
-        _graph.EndExpansion(space.HasGoals ? space.UnmetGoals(state) : null);
-        return true;
+        options.OnProgress?.Invoke(_numbers.Count);
+        _limit = block.IsInterrupted ? FindInterruption()
+            : _failure is null && Watchdog.HeapExceeds(options.MaxHeapBytes) ? StateSearchLimit.Memory
+            : StateSearchLimit.None;
+        return _limit == StateSearchLimit.None;
     }
 
-    private void Take(in TState state, int index, bool isFair)
+    private void AddTransition(ExpandedBlock<TState, TAction> block, int successor, int index, ExpandedState state)
     {
         _transitions++;
-        try
+        var hashes = CollectionsMarshal.AsSpan(block.Hashes)[successor..];
+        if (hashes.IsEmpty)
         {
-            var next = Discover(space.Next(state, _actions[index], trace: null), _expanded);
-            if (isFair)
-            {
-                _graph.AddFairTransition(next);
-            }
+            var violation = space.Describe(block.FailedAction ?? throw Invariant.Unreachable("No action failed."));
+            _failure = new Failure(violation, _graph.PathTo(_expanded), (index, state.ActionCount));
+            return;
         }
-        catch (Exception thrown) when (StateSpace.IsFailure(thrown))
+
+        if (successor % PrefetchCount == 0)
         {
-            _failure = new Failure(space.Describe(thrown), _graph.PathTo(_expanded), (index, _actions.Count));
+            _numbers.Prefetch(hashes[..Math.Min(PrefetchCount, hashes.Length)]);
+        }
+
+        var next = Discover(CollectionsMarshal.AsSpan(block.Successors)[successor], hashes[0], _expanded);
+        if (index < state.FairCount)
+        {
+            _graph.AddFairTransition(next);
         }
     }
 
-    private int Discover(in TState state, int parent)
+    private int Discover(in TState state, ulong hash, int parent)
     {
-        if (_numbers.TryAdd(space.Hash(state), out var number))
+        if (_numbers.TryAdd(hash, out var number))
         {
             _graph.AddState(parent);
             _nextLevel.Add(state);

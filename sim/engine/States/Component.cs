@@ -4,27 +4,30 @@ namespace Vigil.Sim.Engine;
 /// <remarks>
 /// Real code can't be copied, so a state is rebuilt by giving its inputs to a new actor. That happens once for each
 /// pair of a state and an input. A system has far more states than its components, so most steps come from the cache.
+/// Thread-safe. The numbers depend on the timing of the threads, so nothing may depend on their order.
 /// </remarks>
 internal sealed class Component<TInput, TOutput, TView> : IComponent
     where TInput : struct, IEquatable<TInput>
 {
     private readonly Func<Actor<TInput, TOutput, TView>> _create;
-    private readonly HeapHasher _hasher;
+    private readonly StateHasher _hasher;
+
+    /// <summary>Guards the numbers, and all changes to the states.</summary>
+    private readonly object _gate = new();
     private readonly StateNumbers _numbers = new();
-    private readonly List<KnownState> _states = [];
-    private readonly Dictionary<(int State, TInput Input), (int Next, TOutput[] Outputs)> _steps = [];
+    private readonly AppendOnlyList<KnownState> _states = new();
 
     /// <summary>Creates a component that knows only its initial state.</summary>
     /// <param name="create">Creates an actor in its initial state.</param>
     /// <param name="hasher">Decides which states are equal.</param>
-    public Component(Func<Actor<TInput, TOutput, TView>> create, HeapHasher hasher)
+    public Component(Func<Actor<TInput, TOutput, TView>> create, StateHasher hasher)
     {
         (_create, _hasher) = (create, hasher);
         NumberOf(create(), path: null);
     }
 
     /// <inheritdoc/>
-    public int Steps => _steps.Count;
+    public int Steps { get; private set; }
 
     /// <summary>Gets the view of a state.</summary>
     public TView this[int state] => _states[state].View;
@@ -33,14 +36,8 @@ internal sealed class Component<TInput, TOutput, TView> : IComponent
     /// <remarks>A failed check and an exception of the real code both end the call with an exception.</remarks>
     public (int Next, TOutput[] Outputs) Step(int state, TInput input)
     {
-        if (!_steps.TryGetValue((state, input), out var step))
-        {
-            var path = new Inputs(_states[state].Path, input);
-            step = Run(path, addsState: true);
-            _steps.Add((state, input), step);
-        }
-
-        return step;
+        var known = _states[state];
+        return known.Find(input) ?? RunFirst(known, input);
     }
 
     /// <summary>Creates an actor in a known state.</summary>
@@ -49,27 +46,47 @@ internal sealed class Component<TInput, TOutput, TView> : IComponent
     /// <inheritdoc/>
     public HashAudit Audit(int maxSteps)
     {
-        var candidates = _steps.Keys.Where(step => _states[step.State].OtherPath is not null).ToList();
+        var candidates = Enumerable.Range(0, _states.Count)
+            .Select(number => _states[number])
+            .Where(static state => state.OtherPath is not null)
+            .SelectMany(static state => state.Steps, static (state, step) => (State: state, Step: step))
+            .ToList();
         var count = Math.Min(maxSteps, candidates.Count);
         for (var audited = 0; audited < count; audited++)
         {
-            var (state, input) = candidates[(int)((long)audited * candidates.Count / count)];
-            if (FindDifference(state, input) is { } difference)
+            var (state, step) = candidates[(int)((long)audited * candidates.Count / count)];
+            if (FindDifference(state, step) is { } difference)
             {
-                var paths = $"First path: {_states[state].Path}\nSecond path: {_states[state].OtherPath}";
-                return new HashAudit(audited + 1, $"{paths}\nAfter the second path, {input} {difference}");
+                var paths = $"First path: {state.Path}\nSecond path: {state.OtherPath}";
+                return new HashAudit(audited + 1, $"{paths}\nAfter the second path, {step.Input} {difference}");
             }
         }
 
         return new HashAudit(count, Mismatch: null);
     }
 
-    private string? FindDifference(int state, TInput input)
+    private (int Next, TOutput[] Outputs) RunFirst(KnownState state, TInput input)
+    {
+        var (next, outputs) = Run(new Inputs(state.Path, input), addsState: true);
+        lock (_gate)
+        {
+            // Another thread may have run the same step meanwhile.
+            if (state.Find(input) is { } earlier)
+            {
+                return earlier;
+            }
+
+            state.Steps = [.. state.Steps, new KnownStep(input, next, outputs)];
+            Steps++;
+            return (next, outputs);
+        }
+    }
+
+    private string? FindDifference(KnownState state, KnownStep expected)
     {
         try
         {
-            var expected = _steps[(state, input)];
-            var (next, outputs) = Run(new Inputs(_states[state].OtherPath, input), addsState: false);
+            var (next, outputs) = Run(new Inputs(state.OtherPath, expected.Input), addsState: false);
             return !outputs.SequenceEqual(expected.Outputs) ? "has different outputs."
                 : next != expected.Next ? "leads to a different state."
                 : null;
@@ -112,20 +129,54 @@ internal sealed class Component<TInput, TOutput, TView> : IComponent
     private int NumberOf(Actor<TInput, TOutput, TView> actor, Inputs? path)
     {
         var hash = _hasher.Hash(actor.State);
-        if (_numbers.Find(hash) is var known and >= 0)
+        lock (_gate)
         {
-            _states[known] = _states[known] with { OtherPath = path };
-            return known;
+            if (_numbers.Find(hash) is var known and >= 0)
+            {
+                _states[known].OtherPath = path;
+                return known;
+            }
         }
 
         // The inspection can throw, so the state gets its number afterward.
-        _states.Add(new KnownState(actor.Inspect(), path, OtherPath: null));
-        _numbers.TryAdd(hash, out var number);
-        return number;
+        var view = actor.Inspect();
+        lock (_gate)
+        {
+            if (_numbers.TryAdd(hash, out var number))
+            {
+                _states.Add(new KnownState(view, path));
+            }
+            else
+            {
+                _states[number].OtherPath = path;
+            }
+
+            return number;
+        }
     }
 
-    /// <summary>A state with the first path and the latest path that led to it.</summary>
-    private readonly record struct KnownState(TView View, Inputs? Path, Inputs? OtherPath);
+    private readonly record struct KnownStep(TInput Input, int Next, TOutput[] Outputs);
+
+    /// <summary>A state with the first path and the latest path that led to it, and its steps so far.</summary>
+    private sealed record KnownState(TView View, Inputs? Path)
+    {
+        public Inputs? OtherPath { get; set; }
+
+        public KnownStep[] Steps { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = [];
+
+        public (int Next, TOutput[] Outputs)? Find(TInput input)
+        {
+            foreach (ref readonly var step in Steps.AsSpan())
+            {
+                if (input.Equals(step.Input))
+                {
+                    return (step.Next, step.Outputs);
+                }
+            }
+
+            return null;
+        }
+    }
 
     /// <summary>A sequence of inputs, which shares its prefix with other sequences.</summary>
     private sealed record Inputs(Inputs? Earlier, TInput Last)

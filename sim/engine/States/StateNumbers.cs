@@ -33,6 +33,16 @@ internal sealed class StateNumbers
     /// <summary>Returns the number of a hash; -1 if the hash is unknown.</summary>
     public int Find(ulong hash) => SlotOf(hash).NumberFromOne - 1;
 
+    /// <summary>Loads the slots of hashes into the processor's cache, so that their cache misses overlap.</summary>
+    public void Prefetch(ReadOnlySpan<ulong> hashes)
+    {
+        var (slots, mask) = (_slots, (ulong)_slots.Length - 1);
+        foreach (var hash in hashes)
+        {
+            _ = Volatile.Read(in slots[(int)(hash & mask)].NumberFromOne);
+        }
+    }
+
     private ref Slot SlotOf(ulong hash)
     {
         var mask = _slots.Length - 1;
@@ -59,8 +69,11 @@ internal sealed class StateNumbers
     }
 
     [StructLayout(LayoutKind.Sequential, Pack = 4)]
-    private readonly record struct Slot(ulong Hash, int NumberFromOne)
+    private readonly struct Slot(ulong hash, int numberFromOne)
     {
+        public readonly ulong Hash = hash;
+        public readonly int NumberFromOne = numberFromOne;
+
         public bool IsEmpty => NumberFromOne == 0;
     }
 }

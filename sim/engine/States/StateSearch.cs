@@ -8,7 +8,8 @@ namespace Vigil.Sim.Testing;
 /// <remarks>
 /// The system is ordinary C# code. Its state is everything that its fields can reach, including suspended async
 /// methods. The search also runs each continuation of an <see langword="await"/> and each timer in every order. The
-/// code must follow the rules of fast mode, and must keep no state in static fields. Instances are immutable.
+/// code must follow the rules of fast mode, and must keep no state in static fields. Several threads run separate
+/// instances of the system, so those must share nothing that changes. A <see cref="StateSearch"/> is immutable.
 /// </remarks>
 public abstract class StateSearch
 {

@@ -1,3 +1,5 @@
+using Vigil.Sim.Engine;
+
 namespace Vigil.Sim.Testing;
 
 /// <summary>Represents the limits of a <see cref="StateSearch"/>. At a limit, the result is partial.</summary>
@@ -12,6 +14,20 @@ public sealed record StateSearchOptions
     /// <summary>Gets the size of the process's heap, in bytes, at which the search stops.</summary>
     /// <remarks>The default is three quarters of the available memory.</remarks>
     public long MaxHeapBytes { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4 * 3;
+
+    /// <summary>Gets the number of threads that run the system. The default is one for each core.</summary>
+    /// <remarks>The number doesn't change the result.</remarks>
+    /// <exception cref="ArgumentOutOfRangeException">The value is not from 1 to 512.</exception>
+    public int Workers
+    {
+        get;
+        init
+        {
+            ArgumentOutOfRangeException.ThrowIfNegativeOrZero(value);
+            ArgumentOutOfRangeException.ThrowIfGreaterThan(value, ThreadWorkers.MaxCount);
+            field = value;
+        }
+    } = Math.Min(Environment.ProcessorCount, ThreadWorkers.MaxCount);
 
     /// <summary>Gets a token that stops the search.</summary>
     public CancellationToken Stop { get; init; }

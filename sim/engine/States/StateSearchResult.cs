@@ -79,10 +79,15 @@ public sealed record StateSearchResult
             : null;
 
     /// <summary>Returns the counts of the search.</summary>
-    public override string ToString() => string.Create(
-        CultureInfo.InvariantCulture,
-        $"{States:n0} states, {Transitions:n0} transitions, depth {Depth}, "
-            + $"{ComponentSteps:n0} component steps ({Audit.Steps:n0} audited)");
+    public override string ToString()
+    {
+        // The workers run ahead of a search that ends early, so their steps vary.
+        var steps = string.Create(
+            CultureInfo.InvariantCulture, $", {ComponentSteps:n0} component steps ({Audit.Steps:n0} audited)");
+        return string.Create(
+            CultureInfo.InvariantCulture,
+            $"{States:n0} states, {Transitions:n0} transitions, depth {Depth}{(IsComplete ? steps : "")}");
+    }
 
     /// <summary>Says where a partial search stopped; null for any other search.</summary>
     internal string? DescribeLimit()

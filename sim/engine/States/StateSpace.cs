@@ -2,7 +2,8 @@ using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Engine;
 
-/// <summary>The states of a system, and the actions that lead from one state to the next. Not thread-safe.</summary>
+/// <summary>The states of a system, and the actions that lead from one state to the next.</summary>
+/// <remarks>After it has read the initial states, a search expands states on several threads.</remarks>
 internal abstract class StateSpace
 {
     /// <summary>The message for fair actions that lead back to an earlier state.</summary>

@@ -28,10 +28,11 @@ internal sealed class WatchSearch(WatchBounds bounds, ConformanceOptions options
 
     private static readonly KeyRange Keys = EdgeCaseKeys.RangeOf(0, Narrowing.AllKeys);
 
-    private readonly SortedSet<string> _leftOut = new(Guarantee.LeftOutOfStateSearch, StringComparer.Ordinal)
-    {
+    private readonly NameSet _leftOut =
+    [
+        .. Guarantee.LeftOutOfStateSearch,
         "reads and most options of requests, because only a search of executions covers them",
-    };
+    ];
 
     /// <summary>The user's properties.</summary>
     public IReadOnlyList<WatchProperty> Properties => options.Properties;
@@ -121,7 +122,7 @@ internal sealed class WatchSearch(WatchBounds bounds, ConformanceOptions options
     private WatchSystem Create(StateWorld world, (Action<ServiceBinderBase> Bind, AdapterFeatures Features) store)
     {
         var support = new Support(Searched).Without(options.Excluded | ~store.Features, "of an exclusion");
-        _leftOut.UnionWith(support.LeftOut);
+        _leftOut.AddRange(support.LeftOut);
         return new WatchSystem(world, this, store.Bind, support.Features);
     }
 }

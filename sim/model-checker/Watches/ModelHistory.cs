@@ -6,13 +6,16 @@ using Vigil.Sim.Harness;
 namespace Vigil.Sim.ModelChecker;
 
 /// <summary>A sequence of writes, with the state and the changes that the reference model gives for it.</summary>
-/// <remarks>The histories of a search form a tree, so the model runs once for each sequence. Not thread-safe.</remarks>
+/// <remarks>The histories of a search form a tree, so the model runs once for each sequence. Thread-safe.</remarks>
 internal sealed class ModelHistory : IInterned
 {
     private static readonly int KindCount = Enum.GetValues<WriteKind>().Length;
 
-    private readonly ModelHistory?[] _successors = new ModelHistory?[KindCount];
-    private readonly Dictionary<int, ModelHistory> _skips = [];
+    private readonly Memo<WriteKind, ModelHistory> _successors;
+    private readonly Memo<int, ModelHistory> _skips;
+
+    /// <summary>Creates the empty history, which is the root of a tree.</summary>
+    public ModelHistory() => (_successors, _skips) = (new(Extend), new(Skip));
 
     /// <inheritdoc/>
     public long Number { get; private init; }
@@ -34,23 +37,10 @@ internal sealed class ModelHistory : IInterned
     private State State { get; init; } = State.Initial;
 
     /// <summary>Returns the history after a write. The result is this history if the write changes nothing.</summary>
-    public ModelHistory After(WriteKind kind) => _successors[(int)kind] ??= Extend(kind);
+    public ModelHistory After(WriteKind kind) => _successors[kind];
 
     /// <summary>Returns the history after a skip to a revision below 64. The revisions have no changes.</summary>
-    public ModelHistory SkipTo(int revision)
-    {
-        // The model has no skips, so it writes a key that no watch covers.
-        var filler = new PutRequest(Blob.Utf8("0"), Blob.Utf8(""));
-        var skipped = Enumerable.Range(0, revision - Revision).ToList();
-        return _skips.GetValueOrDefault(revision) ?? (_skips[revision] = new ModelHistory
-        {
-            Number = NumberAfter(KindCount + revision),
-            Previous = this,
-            State = skipped.Aggregate(State, (state, _) => state.Step(filler).Next),
-            Changes = [.. Changes, .. skipped.Select(static _ => Array.Empty<Change>())],
-            Writes = Writes,
-        });
-    }
+    public ModelHistory SkipTo(int revision) => _skips[revision];
 
     /// <summary>Makes a write in a real store that has this history, and returns the new history.</summary>
     public ModelHistory Write(WriteKind kind, Core.WatchableStore store)
@@ -82,6 +72,21 @@ internal sealed class ModelHistory : IInterned
     };
 
     private long NumberAfter(int step) => checked((Number * (KindCount + 64)) + step + 1);
+
+    private ModelHistory Skip(int revision)
+    {
+        // The model has no skips, so it writes a key that no watch covers.
+        var filler = new PutRequest(Blob.Utf8("0"), Blob.Utf8(""));
+        var skipped = Enumerable.Range(0, revision - Revision).ToList();
+        return new ModelHistory
+        {
+            Number = NumberAfter(KindCount + revision),
+            Previous = this,
+            State = skipped.Aggregate(State, (state, _) => state.Step(filler).Next),
+            Changes = [.. Changes, .. skipped.Select(static _ => Array.Empty<Change>())],
+            Writes = Writes,
+        };
+    }
 
     private ModelHistory Extend(WriteKind kind)
     {

@@ -90,7 +90,8 @@ internal sealed class ModeledStore
     }
 
     /// <summary>Checks the store's own statistics at the end of a step.</summary>
-    public void EndStep()
+    /// <returns>The situations that the store's watchers have been in. They are not part of the state.</returns>
+    public Situations EndStep()
     {
         var stats = Real.ReadStats();
         _locksInStep = 0;
@@ -99,12 +100,6 @@ internal sealed class ModeledStore
             stats.BufferedBytes >= 0 && stats.BufferedBytesPeak <= Real.Options.BuffersBytesMax,
             Law.MemoryBounded,
             "The size of the buffered events is outside its limits.");
-    }
-
-    /// <summary>Returns the situations that the store's watchers have been in.</summary>
-    public Situations FindSituations()
-    {
-        var stats = Real.ReadStats();
         return (stats.BlockedTotal > 0 ? Situations.FullBuffer : Situations.None)
             | (stats.CaughtUpTotal > 0 ? Situations.CatchUp : Situations.None)
             | (stats.GivenUpTotal > 0 ? Situations.Eviction : Situations.None);

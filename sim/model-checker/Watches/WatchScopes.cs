@@ -237,5 +237,15 @@ internal static class WatchScopes
             WriteKinds = [PutBoth],
         },
         Combined,
+        Combined with
+        {
+            Name = "watch-merged-lagging",
+            Required = Events | SharedWatch | FullBuffer | CatchUp | CompactionError,
+            Endpoints = [Follower, Leader],
+            Consumers = [BothKeys, BothKeys],
+            Writes = 2,
+            Breaks = 0,
+            ProgressRequests = 0,
+        },
     ];
 }

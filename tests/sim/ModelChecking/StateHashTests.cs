@@ -7,7 +7,7 @@ namespace Vigil.Tests.Sim.ModelChecking;
 /// <summary>The state hash distinguishes states that can behave differently, and its audit notices mistakes.</summary>
 public sealed class StateHashTests
 {
-    private readonly HeapHasher _hasher = new(IgnoredFields.Rules);
+    private readonly StateHasher _hasher = new(IgnoredFields.Rules);
 
     [Fact]
     public void Every_ignored_field_exists() => Assert.Empty(IgnoredFields.Rules.UnknownFields);
@@ -19,6 +19,14 @@ public sealed class StateHashTests
 
         Assert.Equal(hashes, CreateGraphs().Select(_hasher.Hash));
         Assert.Distinct(hashes);
+    }
+
+    [Fact]
+    public void Each_of_many_objects_of_a_type_has_its_own_identity()
+    {
+        List<int>[] lists = [.. Enumerable.Range(0, 40).Select(static _ => new List<int>())];
+
+        Assert.Distinct(lists.Append([]).Select(again => _hasher.Hash((lists, again))));
     }
 
     [Fact]

@@ -1,6 +1,8 @@
 using Vigil.Sim.Engine;
 using Vigil.Sim.Harness;
 using Vigil.Sim.ModelChecker;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Testing;
 using Xunit;
 
 namespace Vigil.Tests.Sim.ModelChecking;
@@ -65,6 +67,46 @@ public sealed class StateSearchTests
 
         Assert.Contains("never reaches these situations: FullBuffer.", flaw, StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData(null, null, int.MaxValue)]
+    [InlineData(null, null, 20_000)]
+    [InlineData(30_001, null, int.MaxValue)]
+    [InlineData(30_001, 16_000, int.MaxValue)]
+    public void The_number_of_workers_does_not_change_the_result(int? forbidden, int? unfinished, int maxStates)
+    {
+        // A binary tree, whose levels have many blocks.
+        var tree = new Graph(static _ => [])
+        {
+            Optional = static state => state < 20_000 ? [(2 * state) + 1, (2 * state) + 2, state / 3] : [],
+            Forbidden = forbidden,
+            Unfinished = unfinished,
+        };
+
+        var alone = Describe(tree.Search(new() { MaxStates = maxStates, Workers = 1 }));
+
+        Assert.Equal(alone, Describe(tree.Search(new() { MaxStates = maxStates, Workers = 4 })));
+        var property = unfinished is not null ? Law.Reliable.Name : forbidden is not null ? Law.Unique.Name : "none";
+        Assert.Contains($"violation {property}", alone, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("stream-future")]
+    [InlineData("watch-cursor")]
+    [InlineData("raft-crash")]
+    public void Real_code_has_the_same_states_on_several_threads(string name)
+    {
+        var scope = StateSuite.FindScope(name)!;
+
+        var together = scope.CreateSpace().Search(new() { Workers = 4 });
+
+        Assert.Equal(Describe(scope.CreateSpace().Search(new() { Workers = 1 })), Describe(together));
+        Assert.Null(together.Incomplete);
+    }
+
+    private static string Describe(StateSearchResult result) =>
+        $"{result}, limit {result.Limit}, violation {result.Counterexample?.Violation.Property ?? "none"} by "
+        + string.Join(' ', result.Counterexample?.Choices.Select(static choice => choice.Value) ?? []);
 
     private static Graph Grid(int size) => new(state =>
         new[] { state % size < size - 1 ? state + 1 : int.MaxValue, state + size }.Where(next => next < size * size));

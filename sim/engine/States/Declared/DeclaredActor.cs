@@ -39,7 +39,7 @@ internal sealed class DeclaredActor<T> : Actor<Move, ulong, DeclaredView>
     /// <summary>Creates the system.</summary>
     /// <param name="declared">The declarations.</param>
     /// <param name="reached">Receives the situations.</param>
-    public DeclaredActor(Declarations<T> declared, HashSet<string> reached)
+    public DeclaredActor(Declarations<T> declared, NameSet reached)
     {
         (_declared, _world, _taken) = (declared, new StateWorld(reached), new int[declared.Actions.Length]);
         T? system = null;
@@ -67,7 +67,7 @@ internal sealed class DeclaredActor<T> : Actor<Move, ulong, DeclaredView>
             .. Enumerable.Range(0, _world.Timers.PendingTimers).Select(static i => new Move(MoveKind.Timer, i)),
         ];
         Move[] optional = [.. ListActions(isFair: false)];
-        _world.Log.Reached.UnionWith(
+        _world.Log.Reached.AddRange(
             _declared.Situations.Where(one => one.Holds?.Invoke(_system) == true).Select(static one => one.Name));
         var unmet = _declared.Goals.Index()
             .Aggregate(0U, (bits, goal) => goal.Item(_system) is null ? bits : bits | (1U << goal.Index));

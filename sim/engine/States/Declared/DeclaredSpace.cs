@@ -6,7 +6,7 @@ namespace Vigil.Sim.Engine;
 internal sealed class DeclaredSpace<T>(Declarations<T> declared) : StateSpace<int, Move>
     where T : class
 {
-    private readonly HashSet<string> _reached = [];
+    private readonly NameSet _reached = [];
     private Component<Move, ulong, DeclaredView>? _component;
 
     /// <inheritdoc/>
@@ -38,7 +38,7 @@ internal sealed class DeclaredSpace<T>(Declarations<T> declared) : StateSpace<in
     public override IReadOnlyList<int> InitialStates => Instances is not null ? [0] : [];
 
     private Component<Move, ulong, DeclaredView> Instances =>
-        _component ??= new(() => new DeclaredActor<T>(declared, _reached), new HeapHasher(declared.Rules));
+        _component ??= new(() => new DeclaredActor<T>(declared, _reached), new StateHasher(declared.Rules));
 
     /// <inheritdoc/>
     public override StateViolation Describe(Exception thrown) =>

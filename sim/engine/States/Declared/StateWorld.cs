@@ -7,7 +7,7 @@ namespace Vigil.Sim.Testing;
 /// <remarks>Each instance of the system has its own world. This class is not thread-safe.</remarks>
 public sealed class StateWorld : ISpawner
 {
-    internal StateWorld(HashSet<string> reached) => Log = new StateLog(reached);
+    internal StateWorld(NameSet reached) => Log = new StateLog(reached);
 
     /// <summary>Gets a clock on which any pending timer can fire next. The time itself never changes.</summary>
     public TimeProvider Clock => Timers;
@@ -30,7 +30,7 @@ public sealed class StateWorld : ISpawner
 
 /// <summary>Receives what a system reports. It is not part of the state.</summary>
 /// <param name="Reached">The situations of the whole search.</param>
-internal sealed record StateLog(HashSet<string> Reached) : IConstant
+internal sealed record StateLog(NameSet Reached) : IConstant
 {
     /// <summary>Receives the author and the text of each line; null while earlier actions are being repeated.</summary>
     public Action<string, string>? Write { get; set; }

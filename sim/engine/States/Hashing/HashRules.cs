@@ -15,6 +15,9 @@ internal sealed class HashRules(HashRules? inherited)
     public const BindingFlags Declared =
         BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
+    /// <summary>The field in which an iterator remembers the thread that has created it.</summary>
+    private const string IteratorThread = "<>l__initialThreadId";
+
     private readonly HashRules? _inherited = inherited;
     private readonly ConditionalWeakTable<Type, TypeHasher> _hashers = [];
 
@@ -63,7 +66,7 @@ internal sealed class HashRules(HashRules? inherited)
             .Where(entry => entry.Type == definition || entry.Type == type)
             .SelectMany(static entry => entry.Names);
         return type.GetFields(Declared)
-            .Where(field => !ignored.Contains(NameOf(field)))
+            .Where(field => !ignored.Contains(NameOf(field)) && field.Name != IteratorThread)
             .OrderBy(static field => field.MetadataToken);
     }
 

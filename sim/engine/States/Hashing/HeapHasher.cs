@@ -16,15 +16,25 @@ internal sealed class HeapHasher(HashRules rules, bool tracksIdentity = true)
 {
     private const long Null = -1;
 
-    private readonly Dictionary<nint, TypeHasher> _types = [];
-    private readonly Dictionary<object, int> _visited = new(ReferenceEqualityComparer.Instance);
+    /// <summary>The number of objects of one type that are faster to find by comparison than by a hash code.</summary>
+    private const int MaxListed = 16;
+
+    private readonly Dictionary<Type, KnownType> _types = [];
+
+    /// <summary>The last type that was looked up, for each value of some bits of its handle.</summary>
+    private readonly KnownType?[] _recent = new KnownType?[2048];
+    private readonly Dictionary<object, int> _unlisted = new(ReferenceEqualityComparer.Instance);
+    private readonly List<KnownType> _visitedTypes = [];
+    private int _visitedCount;
     private ulong _hash;
 
     /// <summary>Hashes an object graph. The hash of a delegate is valid only in this process.</summary>
     public ulong Hash(object root)
     {
-        _visited.Clear();
-        _hash = 0;
+        _visitedTypes.ForEach(static type => type.Visited.Clear());
+        _visitedTypes.Clear();
+        _unlisted.Clear();
+        (_hash, _visitedCount) = (0, 0);
         AddObject(root);
         return _hash;
     }
@@ -45,25 +55,57 @@ internal sealed class HeapHasher(HashRules rules, bool tracksIdentity = true)
             return;
         }
 
-        var handle = Type.GetTypeHandle(item).Value;
-        if (!_types.TryGetValue(handle, out var type))
+        var known = Find(item.GetType());
+        var type = known.Hasher;
+        if (tracksIdentity && type.HasIdentity && Visit(item, known) is > 0 and var number)
         {
-            _types[handle] = type = rules.HasherOf(item.GetType());
-        }
-
-        if (tracksIdentity && type.HasIdentity)
-        {
-            ref var number = ref CollectionsMarshal.GetValueRefOrAddDefault(_visited, item, out var isVisited);
-            if (isVisited)
-            {
-                AddNumber(number);
-                return;
-            }
-
-            number = _visited.Count;
+            AddNumber(number);
+            return;
         }
 
         AddNumber(type.Tag);
         type.AddContent(this, item);
+    }
+
+    private KnownType Find(Type type)
+    {
+        ref var recent = ref _recent[(type.TypeHandle.Value >> 4) & (_recent.Length - 1)];
+        if (recent is null || !ReferenceEquals(recent.Type, type))
+        {
+            recent = _types.GetValueOrDefault(type) ?? (_types[type] = new KnownType(type, rules.HasherOf(type)));
+        }
+
+        return recent;
+    }
+
+    /// <summary>Returns the number of an object that was visited before; 0 for its first visit.</summary>
+    private int Visit(object item, KnownType type)
+    {
+        foreach (var (visited, number) in CollectionsMarshal.AsSpan(type.Visited))
+        {
+            if (ReferenceEquals(visited, item))
+            {
+                return number;
+            }
+        }
+
+        if (type.Visited.Count == 0)
+        {
+            _visitedTypes.Add(type);
+        }
+
+        if (type.Visited.Count < MaxListed)
+        {
+            type.Visited.Add((item, ++_visitedCount));
+            return 0;
+        }
+
+        return _unlisted.TryAdd(item, ++_visitedCount) ? 0 : _unlisted[item];
+    }
+
+    /// <summary>A type, with its first objects in the current graph.</summary>
+    private sealed record KnownType(Type Type, TypeHasher Hasher)
+    {
+        public List<(object Item, int Number)> Visited { get; } = [];
     }
 }

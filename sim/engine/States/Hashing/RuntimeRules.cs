@@ -39,7 +39,8 @@ internal static class RuntimeRules
             (typeof(CancellationTokenRegistration), ["_id"]),
             (typeof(CancellationTokenSource).GetNestedType("CallbackNode", Declared), ["Id"]),
             (typeof(CancellationTokenSource).GetNestedType("Registrations", Declared),
-                ["FreeNodeList", "NextAvailableId"]),
+                ["FreeNodeList", "NextAvailableId", "ThreadIDExecutingCallbacks"]),
+            (typeof(Enumerable).GetNestedType("Iterator`1", Declared), ["_threadId"]),
             (ChannelType("AsyncOperation"), ["_currentId"]),
 
             // See WaitingCallsOf.

@@ -57,7 +57,16 @@ internal static class Watchdog
 
     /// <summary>Runs work whose limits apply only between <see cref="BeginStep"/> and <see cref="EndStep"/>.</summary>
     /// <exception cref="RunawayException">A step exceeded a limit, and was abandoned.</exception>
-    public static void GuardSteps(Action work) => Run(new GuardedExecution { MarksSteps = true }, work);
+    public static void GuardSteps(Action work)
+    {
+        if (s_running is { MarksSteps: true })
+        {
+            work();
+            return;
+        }
+
+        Run(new GuardedExecution { MarksSteps = true }, work);
+    }
 
     /// <summary>Marks the beginning of a step of <see cref="GuardSteps"/>.</summary>
     public static void BeginStep() => s_running?.MarkStep(isRunning: true);

@@ -28,8 +28,8 @@ internal sealed class ClientSpace : ScopeSpace<ClientState, ClientAction>
         var empty = new ModelHistory();
         _scope = scope;
         _oracle = new ConsumerOracle(scope, _messages);
-        _client = new(() => new ClientActor(scope, _messages), new HeapHasher(IgnoredFields.Rules));
-        _member = new(() => new MemberActor(scope, empty, _messages), new HeapHasher(IgnoredFields.Rules));
+        _client = new(() => new ClientActor(scope, _messages), new StateHasher(IgnoredFields.Rules));
+        _member = new(() => new MemberActor(scope, empty, _messages, Reached), new StateHasher(IgnoredFields.Rules));
     }
 
     /// <inheritdoc/>
@@ -122,7 +122,7 @@ internal sealed class ClientSpace : ScopeSpace<ClientState, ClientAction>
     {
         var next = state;
         var lines = trace is null ? null : new ClientTrace(trace, _scope, _messages);
-        Reached |= SituationOf(state, action);
+        Reached.Add(SituationOf(state, action));
         Consume(ref next, action);
         switch (action.Kind)
         {
@@ -244,7 +244,6 @@ internal sealed class ClientSpace : ScopeSpace<ClientState, ClientAction>
     {
         trace?.AddMemberInput(member, input, ViewOf(state, member).History);
         (state.Members[(int)member], var responses) = _member.Step(state.Members[(int)member], input);
-        Reached |= ViewOf(state, member).Situations;
         foreach (var response in responses)
         {
             trace?.AddResponse(member, input.Target, response);
@@ -256,7 +255,7 @@ internal sealed class ClientSpace : ScopeSpace<ClientState, ClientAction>
     {
         trace?.AddClientInput(input);
         (state.Client, var outputs) = _client.Step(state.Client, input);
-        Reached |= _client[state.Client].Situations;
+        Reached.Add(_client[state.Client].Situations);
         foreach (var output in outputs)
         {
             trace?.AddClientOutput(output);
@@ -264,14 +263,14 @@ internal sealed class ClientSpace : ScopeSpace<ClientState, ClientAction>
             {
                 case ClientOutputKind.Sent:
                     var resumes = input.Kind == FireTimer && _messages[output.Argument] is Api.WatchRequest;
-                    Reached |= resumes ? Situations.Reconnect : Situations.None;
+                    Reached.Add(resumes ? Situations.Reconnect : Situations.None);
                     state.Requests[output.Target] = _messages.Enqueue(state.Requests[output.Target], output.Argument);
                     break;
                 case ClientOutputKind.Closed:
                     Close(ref state, output.Target, (MemberRole)output.Argument, trace);
                     break;
                 default:
-                    Reached |= Check(ref state, output);
+                    Reached.Add(Check(ref state, output));
                     break;
             }
         }

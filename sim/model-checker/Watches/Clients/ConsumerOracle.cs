@@ -1,4 +1,5 @@
 using Vigil.Model;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Harness;
 using static Vigil.Sim.Harness.Violations;
 
@@ -8,7 +9,9 @@ namespace Vigil.Sim.ModelChecker;
 internal sealed class ConsumerOracle(ClientScope scope, MessageTable messages)
 {
     /// <summary>Each message in the model's types.</summary>
-    private readonly Dictionary<int, WatchResponse> _responses = [];
+    private readonly Memo<int, WatchResponse> _responses = new(number => messages[number] is Api.RangeResponse range
+        ? new WatchResponse.Snapshot(range.Header.Revision, ModelMapping.FromApi(range).Kvs)
+        : ((Api.WatchResponse)messages[number]).ToModel());
 
     /// <summary>The checker of each consumer. The state of the search has only its position.</summary>
     private readonly WatchChecker[] _checkers = Array.ConvertAll(
@@ -125,22 +128,9 @@ internal sealed class ConsumerOracle(ClientScope scope, MessageTable messages)
         }
     }
 
-    private WatchResponse ResponseOf(ClientOutput output)
-    {
-        if (output.Kind == ClientOutputKind.Compacted)
-        {
-            return new WatchResponse.Compacted(output.Argument);
-        }
-
-        if (!_responses.TryGetValue(output.Argument, out var response))
-        {
-            _responses[output.Argument] = response = messages[output.Argument] is Api.RangeResponse range
-                ? new WatchResponse.Snapshot(range.Header.Revision, ModelMapping.FromApi(range).Kvs)
-                : ((Api.WatchResponse)messages[output.Argument]).ToModel();
-        }
-
-        return response;
-    }
+    private WatchResponse ResponseOf(ClientOutput output) => output.Kind == ClientOutputKind.Compacted
+        ? new WatchResponse.Compacted(output.Argument)
+        : _responses[output.Argument];
 
     private void OnCreated(ref ConsumerState consumer, long revision)
     {

@@ -11,8 +11,7 @@ namespace Vigil.Sim.ModelChecker;
 /// <summary>What the rest of the system can see of a member.</summary>
 /// <param name="Store">The writes and the compactions that the member has applied.</param>
 /// <param name="Sessions">The watch session of each call; null if the call has no session on this member.</param>
-/// <param name="Situations">The situations that its store has been in.</param>
-internal sealed record MemberView(ModelTimeline Store, (bool CanSend, bool CanTick)?[] Sessions, Situations Situations)
+internal sealed record MemberView(ModelTimeline Store, (bool CanSend, bool CanTick)?[] Sessions)
 {
     public ModelHistory History => Store.History;
 
@@ -29,14 +28,15 @@ internal sealed class MemberActor : Actor<ClientAction, int, MemberView>
 
     private readonly ClientScope _scope;
     private readonly MessageTable _messages;
+    private readonly ReachedSituations _reached;
     private readonly Session?[] _sessions = new Session?[ClientState.MaxCalls];
     private ModeledStore _store;
     private LocalMember _member;
 
     /// <summary>Creates a member with an empty store. Its background work is not started.</summary>
-    public MemberActor(ClientScope scope, ModelHistory empty, MessageTable messages)
+    public MemberActor(ClientScope scope, ModelHistory empty, MessageTable messages, ReachedSituations reached)
     {
-        (_scope, _messages) = (scope, messages);
+        (_scope, _messages, _reached) = (scope, messages, reached);
         _store = new ModeledStore(scope.Store, empty);
         _member = Start(new ServerIdentity(ClusterId: 1, MemberId: 1));
         _store.EndStep();
@@ -67,7 +67,7 @@ internal sealed class MemberActor : Actor<ClientAction, int, MemberView>
                 break;
         }
 
-        _store.EndStep();
+        _reached.Add(_store.EndStep());
     }
 
     /// <inheritdoc/>
@@ -80,7 +80,7 @@ internal sealed class MemberActor : Actor<ClientAction, int, MemberView>
         }
 
         var sessions = Array.ConvertAll(_sessions, static session => session?.View);
-        return new MemberView(_store.Model, sessions, _store.FindSituations());
+        return new MemberView(_store.Model, sessions);
     }
 
     /// <summary>Assembles a member around the store, and begins an epoch.</summary>

@@ -119,7 +119,6 @@ internal sealed class StreamSystem : IResponseMemory
     /// <summary>Reads all keys and closes the stream. The search discards this instance afterward.</summary>
     public StateViolation? CheckReadsAndClose()
     {
-        Reach(_store.FindSituations());
         _store.CheckReads();
         if (_scope.UsesPublicRead)
         {
@@ -145,7 +144,10 @@ internal sealed class StreamSystem : IResponseMemory
             _waiting = null;
         }
 
-        _store.EndStep();
+        if (_store.EndStep() is var situations && _world.Log.Write is not null)
+        {
+            Reach(situations);
+        }
     }
 
     private void Reach(Situations situations) => Array.ForEach(situations.Names(), _world.Reach);

@@ -9,13 +9,18 @@ namespace Vigil.Sim.Suites;
 internal sealed class ClusterSpace(SmallScope scope) : ScopeSpace<ClusterState, ClusterAction>(scope.Required)
 {
     private readonly RaftMessages _messages = new(scope.Overtakes);
-    private readonly Dictionary<(int Node, bool CanCrash), Component<NodeInput, NodeOutput, PastActions>> _nodes = [];
 
-    /// <summary>The pairs of machine states that violate no property together.</summary>
-    private readonly HashSet<(PastActions, PastActions)> _checkedPairs = [];
+    /// <summary>Two components for each node, of which the second can crash. Each is created on demand.</summary>
+    private readonly Component<NodeInput, NodeOutput, PastActions>?[] _nodes =
+        new Component<NodeInput, NodeOutput, PastActions>?[2 * scope.Nodes];
+
+    /// <summary>The violation of a machine that has changed, alone or together with another machine.</summary>
+    private readonly Memo<(PastActions Changed, PastActions Other), RaftViolation?> _pairs = new(static pair =>
+        PairwiseLaws.Of(pair.Changed)
+            ?? (pair.Changed == pair.Other ? null : PairwiseLaws.Between(pair.Changed, pair.Other)));
 
     /// <inheritdoc/>
-    public override IReadOnlyList<IComponent> Components => [.. _nodes.Values];
+    public override IReadOnlyList<IComponent> Components => [.. _nodes.OfType<IComponent>()];
 
     /// <inheritdoc/>
     public override IReadOnlyList<ClusterState> InitialStates { get; } =
@@ -69,7 +74,7 @@ internal sealed class ClusterSpace(SmallScope scope) : ScopeSpace<ClusterState, 
             : state with { Lanes = Replace(state.Lanes, source, (byte)(state.Lanes[source] + 1)) };
         if (isLost)
         {
-            Reached |= Situations.LostMessage;
+            Reached.Add(Situations.LostMessage);
             return next;
         }
 
@@ -133,7 +138,7 @@ internal sealed class ClusterSpace(SmallScope scope) : ScopeSpace<ClusterState, 
         var node = input.Event.Node;
         var (after, outputs) = ComponentOf(state, node).Step(state.Nodes[node - 1], input);
         state = state with { Nodes = Replace(state.Nodes, node - 1, after) };
-        Reached |= input.Crash.Outcome > 0 ? Situations.Crash : Situations.None;
+        Reached.Add(input.Crash.Outcome > 0 ? Situations.Crash : Situations.None);
         CheckNode(state, node);
         foreach (var output in outputs)
         {
@@ -153,23 +158,17 @@ internal sealed class ClusterSpace(SmallScope scope) : ScopeSpace<ClusterState, 
     private void CheckNode(in ClusterState state, int node)
     {
         var changed = ViewOf(state, node);
-        Reached |= changed.Led.Count > 0 ? Situations.Election : Situations.None;
-        Reached |= changed.Committed.Count > 0 ? Situations.Commit : Situations.None;
+        Reached.Add(changed.Led.Count > 0 ? Situations.Election : Situations.None);
+        Reached.Add(changed.Committed.Count > 0 ? Situations.Commit : Situations.None);
         for (var otherNode = 1; otherNode <= scope.Nodes; otherNode++)
         {
-            var other = ViewOf(state, otherNode);
-            if (!_checkedPairs.Contains((changed, other)))
-            {
-                ThrowIfViolated(PairwiseLaws.Of(changed));
-                ThrowIfViolated(otherNode == node ? null : PairwiseLaws.Between(changed, other));
-                _checkedPairs.Add((changed, other));
-            }
+            ThrowIfViolated(_pairs[(changed, ViewOf(state, otherNode))]);
         }
     }
 
     private void CheckRead(ReadState read, int committed)
     {
-        Reached |= Situations.ConfirmedRead;
+        Reached.Add(Situations.ConfirmedRead);
         if (read.Index < committed)
         {
             var message = $"read {read.Context} got index {read.Index}, but {committed} was committed";
@@ -198,11 +197,16 @@ internal sealed class ClusterSpace(SmallScope scope) : ScopeSpace<ClusterState, 
     private Component<NodeInput, NodeOutput, PastActions> ComponentOf(in ClusterState state, int node)
     {
         var canCrash = scope.Scripts[state.Script].Crashes == node;
-        return _nodes.GetValueOrDefault((node, canCrash)) ?? AddComponent(node, canCrash);
+        ref var component = ref _nodes[(2 * (node - 1)) + (canCrash ? 1 : 0)];
+        if (component is null)
+        {
+            Interlocked.CompareExchange(ref component, CreateComponent(node, canCrash), comparand: null);
+        }
+
+        return component;
     }
 
-    private Component<NodeInput, NodeOutput, PastActions> AddComponent(int node, bool canCrash) =>
-        _nodes[(node, canCrash)] = new(
-            () => new NodeActor(scope.CreateMachine(node, canCrash), _messages),
-            new HeapHasher(IgnoredFields.Rules, tracksIdentity: false));
+    private Component<NodeInput, NodeOutput, PastActions> CreateComponent(int node, bool canCrash) => new(
+        () => new NodeActor(scope.CreateMachine(node, canCrash), _messages),
+        new StateHasher(IgnoredFields.Rules, tracksIdentity: false));
 }

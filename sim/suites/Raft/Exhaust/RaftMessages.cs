@@ -4,13 +4,13 @@ using Vigil.Sim.ModelChecker;
 
 namespace Vigil.Sim.Suites;
 
-/// <summary>Numbers the distinct messages of a search, and orders the messages in flight.</summary>
+/// <summary>Numbers the distinct messages of a search, and orders the messages in flight. Thread-safe.</summary>
 /// <param name="overtakes">See <see cref="SmallScope.Overtakes"/>.</param>
 internal sealed class RaftMessages(bool overtakes)
 {
-    private readonly HeapHasher _hasher = new(IgnoredFields.Rules, tracksIdentity: false);
+    private readonly StateHasher _hasher = new(IgnoredFields.Rules, tracksIdentity: false);
     private readonly StateNumbers _numbers = new();
-    private readonly List<(Message Message, ulong Hash)> _messages = [];
+    private readonly AppendOnlyList<(Message Message, ulong Hash)> _messages = new();
 
     /// <summary>Gets a message by its number.</summary>
     public Message this[int number] => _messages[number].Message;
@@ -19,12 +19,10 @@ internal sealed class RaftMessages(bool overtakes)
     public int NumberOf(Message message)
     {
         var hash = _hasher.Hash(message);
-        if (_numbers.TryAdd(hash, out var number))
+        lock (_numbers)
         {
-            _messages.Add((message, hash));
+            return _numbers.TryAdd(hash, out var number) ? _messages.Add((message, hash)) : number;
         }
-
-        return number;
     }
 
     /// <summary>Whether a message in flight can arrive next.</summary>
