@@ -100,7 +100,8 @@ internal sealed class SegmentWriter : IDisposable
     }
 
     /// <summary>Makes all previous writes durable.</summary>
-    public async ValueTask SyncAsync()
+    /// <param name="mayBlock">Whether the caller has nothing to do until the sync ends.</param>
+    public async ValueTask SyncAsync(bool mayBlock = false)
     {
         if (SyncedTo == Offset)
         {
@@ -108,7 +109,7 @@ internal sealed class SegmentWriter : IDisposable
         }
 
         var to = Offset;
-        await _file.SyncAsync();
+        await (mayBlock && _file is IBlockingFile blocking ? blocking.SyncInPlaceAsync() : _file.SyncAsync());
 
         SyncedTo = to;
         _durableEnd = _end;

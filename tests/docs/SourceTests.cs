@@ -50,7 +50,7 @@ public sealed partial class SourceTests
         .Select(static source => source.Path).Order(StringComparer.Ordinal);
 
     [GeneratedRegex(
-        @"\b(FlushToDisk\(|Flush\((flushToDisk: *)?true|FileOptions\.WriteThrough|SystemCalls\.(Fsync|Fcntl)\()"
+        @"\b(FlushToDisk\(|Flush\((flushToDisk: *)?true|FileOptions\.WriteThrough|SystemCalls\.(F\w*sync|Fcntl)\()"
         + @"|""(fsync|fdatasync|syncfs|sync_file_range)""")]
     private static partial Regex Sync();
 

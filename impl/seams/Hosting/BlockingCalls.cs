@@ -25,23 +25,33 @@ internal sealed class BlockingCalls
     });
 
     /// <summary>Runs a frequent call. One call at a time uses the pool, which saves the start of a thread.</summary>
-    public Task RunFrequentAsync(Action call)
+    /// <param name="call">The call.</param>
+    /// <param name="mayBlock">Whether a caller on the pool can run the call itself, which saves a hand-off.</param>
+    public Task RunFrequentAsync(Action call, bool mayBlock)
     {
         if (Environment.ProcessorCount == 1 || Interlocked.Exchange(ref _usesPool, true))
         {
             return RunAsync(call);
         }
 
-        return Task.Run(() =>
+        if (!mayBlock || !Thread.CurrentThread.IsThreadPoolThread)
         {
-            try
-            {
-                call();
-            }
-            finally
-            {
-                Volatile.Write(ref _usesPool, false);
-            }
-        });
+            return Task.Run(() => RunOnPool(call));
+        }
+
+        RunOnPool(call);
+        return Task.CompletedTask;
+    }
+
+    private void RunOnPool(Action call)
+    {
+        try
+        {
+            call();
+        }
+        finally
+        {
+            Volatile.Write(ref _usesPool, false);
+        }
     }
 }

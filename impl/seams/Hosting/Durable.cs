@@ -25,8 +25,9 @@ internal static class Durable
     /// <summary>Syncs everything that was written to a file.</summary>
     /// <param name="file">The file, without any buffer of its own.</param>
     /// <param name="path">The file's path, for messages.</param>
+    /// <param name="isContentOnly">Whether times and permissions can be lost. That saves a write to a journal.</param>
     /// <exception cref="IOException">The data may or may not be durable. Retrying proves nothing.</exception>
-    public static void Sync(SafeFileHandle file, string path)
+    public static void Sync(SafeFileHandle file, string path, bool isContentOnly = false)
     {
         if (OperatingSystem.IsWindows())
         {
@@ -34,7 +35,7 @@ internal static class Durable
             return;
         }
 
-        while (TrySync(file) is var error and not 0)
+        while (TrySync(file, isContentOnly) is var error and not 0)
         {
             if (error != Interrupted)
             {
@@ -146,7 +147,7 @@ internal static class Durable
     private static bool IsUnsupportedOnMac(int error) => error is 22 or 25 or 45 or 102;
 
     /// <returns>The number of the error; 0 for none.</returns>
-    private static int TrySync(SafeFileHandle file)
+    private static int TrySync(SafeFileHandle file, bool isContentOnly)
     {
         if (OperatingSystem.IsMacOS())
         {
@@ -162,6 +163,7 @@ internal static class Durable
             }
         }
 
-        return SystemCalls.Fsync(file) >= 0 ? 0 : Marshal.GetLastPInvokeError();
+        var result = isContentOnly && OperatingSystem.IsLinux() ? SystemCalls.Fdatasync(file) : SystemCalls.Fsync(file);
+        return result >= 0 ? 0 : Marshal.GetLastPInvokeError();
     }
 }

@@ -67,6 +67,10 @@ internal static class SystemCalls
     [DllImport(Program, EntryPoint = "fsync", SetLastError = true, ExactSpelling = true)]
     public static extern int Fsync(SafeFileHandle file);
 
+    /// <summary>fdatasync(2) of Linux.</summary>
+    [DllImport(Program, EntryPoint = "fdatasync", SetLastError = true, ExactSpelling = true)]
+    public static extern int Fdatasync(SafeFileHandle file);
+
     /// <summary>
     /// fcntl(2), for commands without an argument: variadic arguments are passed differently on Apple's processors.
     /// </summary>
