@@ -110,11 +110,10 @@ internal sealed class Claims(Session session, ByteString prefix, Rivals rivals, 
                 return false;
             }
 
-            // With one place, watch only the claim directly before this one, so that each release wakes a single
-            // waiter.
+            // No place is free until one of the claims directly before this one ends, so a release wakes few waiters.
             var watched = places == 1 ? new KeySelector(before[0].Key, ByteString.Empty) : rivals.Range;
             var ends = ClientWatchOptions.For(watched) with { NoPut = true };
-            await Keys.ChangeAsync(session, ends, header, cancellationToken);
+            await Keys.ChangeAsync(session, ends, header, cancellationToken, only: [.. before.Select(kv => kv.Key)]);
         }
     }
 

@@ -21,6 +21,7 @@ namespace Vigil.Client.Concurrency;
 public sealed class DistributedQueue(Session session, string name)
 {
     private readonly QueueKeys _keys = new(name);
+    private readonly QueueHead _head = new(new QueueKeys(name));
 
     /// <summary>Adds an item to the end of the queue.</summary>
     /// <param name="item">The item, which can contain any bytes.</param>
@@ -91,6 +92,8 @@ public sealed class DistributedQueue(Session session, string name)
         {
             throw session.LostKey(hold.Key);
         }
+
+        hold.IsDeleted = true;
     }
 
     private async Task<Hold> TakeAsync(CancellationToken cancellationToken)
@@ -114,26 +117,25 @@ public sealed class DistributedQueue(Session session, string name)
     /// <summary>Waits for an item that no consumer holds, and returns the oldest.</summary>
     private async Task<KeyValue> FindAsync(CancellationToken cancellationToken)
     {
-        var client = session.Client.RetryForever;
-        var holds = new RangeRequest { Key = _keys.Holds.Key, RangeEnd = _keys.Holds.RangeEnd, KeysOnly = true };
-        long limit = ClaimKeys.LimitGrowth;
+        await foreach (var key in _head.FindFreeAsync(reads => LookAsync(reads, cancellationToken)))
+        {
+            if (await ReadAsync(key, cancellationToken) is { } item)
+            {
+                return item;
+            }
+        }
+
+        long limit = _head.Limit;
         while (true)
         {
             var items = Keys.ByAge(_keys.Items, newestFirst: false, limit);
             items.KeysOnly = true;
-            var look = new TxnRequest
-            {
-                Success = { new RequestOp { RequestRange = holds }, new RequestOp { RequestRange = items } },
-            };
-            var found = await client.TxnAsync(look, cancellationToken);
-            var held = found.Responses[0].ResponseRange.Kvs.Select(static kv => kv.Key).ToHashSet();
-            var listed = found.Responses[1].ResponseRange;
+            var (held, reads, header) = await LookAsync([items], cancellationToken);
+            var listed = reads[0];
+            _head.Remember(listed);
             foreach (var key in listed.Kvs.Select(static kv => kv.Key).Where(_keys.IsItem))
             {
-                // A key with a lease is a claim to a lock that has the queue's name.
-                if (!held.Contains(_keys.HoldOf(key))
-                    && (await client.GetAsync(new RangeRequest { Key = key }, cancellationToken)).Kvs
-                        is [{ Lease: 0 } item])
+                if (!held.Contains(_keys.HoldOf(key)) && await ReadAsync(key, cancellationToken) is { } item)
                 {
                     return item;
                 }
@@ -145,9 +147,30 @@ public sealed class DistributedQueue(Session session, string name)
                 continue;
             }
 
-            await Keys.ChangeAsync(session, ClientWatchOptions.For(_keys.All), found.Header, cancellationToken);
+            await Keys.ChangeAsync(session, ClientWatchOptions.For(_keys.All), header, cancellationToken);
         }
     }
+
+    /// <summary>Reads the holds and other keys at one revision.</summary>
+    private async Task<QueueLook> LookAsync(IEnumerable<RangeRequest> reads, CancellationToken cancellationToken)
+    {
+        var holds = new RangeRequest { Key = _keys.Holds.Key, RangeEnd = _keys.Holds.RangeEnd, KeysOnly = true };
+        var look = new TxnRequest
+        {
+            Success = { reads.Prepend(holds).Select(static read => new RequestOp { RequestRange = read }) },
+        };
+        var found = await session.Client.RetryForever.TxnAsync(look, cancellationToken);
+        return new QueueLook(
+            [.. found.Responses[0].ResponseRange.Kvs.Select(static kv => kv.Key)],
+            [.. found.Responses.Skip(1).Select(static response => response.ResponseRange)],
+            found.Header);
+    }
+
+    /// <summary>Reads an item; null if it is gone.</summary>
+    /// <remarks>A key with a lease is a claim to a lock that has the queue's name.</remarks>
+    private async Task<KeyValue?> ReadAsync(ByteString key, CancellationToken cancellationToken) =>
+        (await session.Client.RetryForever.GetAsync(new RangeRequest { Key = key }, cancellationToken)).Kvs
+            is [{ Lease: 0 } item] ? item : null;
 
     /// <summary>A lock on an item. Releasing it makes the item available again.</summary>
     private sealed class Hold(Session session, ByteString key, long fence, KeyValue item)

@@ -42,15 +42,20 @@ internal static class Keys
     /// <param name="options">The keys and the kinds of changes to wait for.</param>
     /// <param name="read">The header of the caller's last read of the keys.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
+    /// <param name="only">The keys of the range that matter; null for all.</param>
     /// <returns>May complete without a change: callers must read the keys again.</returns>
     public static async Task ChangeAsync(
-        Session session, ClientWatchOptions options, ResponseHeader read, CancellationToken cancellationToken)
+        Session session,
+        ClientWatchOptions options,
+        ResponseHeader read,
+        CancellationToken cancellationToken,
+        HashSet<ByteString>? only = null)
     {
         try
         {
             await foreach (var response in session.Client.WatchAsync(After(read, options), cancellationToken))
             {
-                if (response.Events.Count > 0)
+                if (response.Events.Any(change => only?.Contains(change.Kv.Key) != false))
                 {
                     return;
                 }

@@ -55,6 +55,9 @@ public class LockHandle : IAsyncDisposable
     /// </summary>
     public bool IsLost => _lost.IsCancellationRequested || Session.IsLost;
 
+    /// <summary>Whether the holder has deleted the key itself, so that there is nothing to release.</summary>
+    internal bool IsDeleted { get; set; }
+
     private protected Session Session { get; }
 
     /// <summary>Releases the lock.</summary>
@@ -71,7 +74,7 @@ public class LockHandle : IAsyncDisposable
         {
             _sessionEnd.Unregister();
             _ending.Cancel();
-            return new ValueTask(Claims.ReleaseAsync(Session, Key, Fence));
+            return IsDeleted ? ValueTask.CompletedTask : new ValueTask(Claims.ReleaseAsync(Session, Key, Fence));
         }
     }
 

@@ -148,6 +148,35 @@ public sealed class RecipeExamples
     });
 
     [Fact]
+    public Task A_long_queue_keeps_its_order_with_two_consumers() => RunAsync(async (client, token) =>
+    {
+        await using var session = await Session.OpenAsync(client, token);
+        DistributedQueue[] consumers = [new(session, "mails"), new(session, "mails")];
+        string[] mails = [.. Enumerable.Range(0, 60).Select(static number => $"{number}")];
+        foreach (var mail in mails)
+        {
+            await consumers[0].EnqueueAsync(Encoding.UTF8.GetBytes(mail), token);
+        }
+
+        // The oldest item is held while each consumer misses what the other one takes. It then returns.
+        await Assert.ThrowsAsync<InvalidDataException>(() => consumers[0].ProcessNextAsync(
+            async (_, _) =>
+            {
+                for (var next = 1; next < 50; next++)
+                {
+                    Assert.Equal(mails[next], await TakeAsync(consumers[next / 20 % 2], token));
+                }
+
+                throw new InvalidDataException();
+            },
+            token));
+        foreach (var mail in mails[50..].Prepend(mails[0]))
+        {
+            Assert.Equal(mail, await TakeAsync(consumers[1], token));
+        }
+    });
+
+    [Fact]
     public Task A_queue_takes_stored_items_and_no_other_keys() => RunAsync(async (client, token) =>
     {
         await using var session = await Session.OpenAsync(client, token);
