@@ -8,7 +8,7 @@ using Microsoft.Build.Framework;
 using Microsoft.Build.Utilities;
 
 /// <summary>Computes the parts of the package version that follow the major and minor version.</summary>
-/// <remarks>MSBuild compiles this task for .NET Standard 2.0. docs/reference/versions.md has the rules.</remarks>
+/// <remarks>MSBuild compiles this task for .NET Standard 2.0. docs/guides/upgrading.md has the rules.</remarks>
 public sealed class ComputeBuildNumber : Task
 {
     /// <summary>The Unix time of 2020-01-01. A part of a version has 31 bits, which last until 2088.</summary>

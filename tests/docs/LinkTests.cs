@@ -63,7 +63,7 @@ public sealed partial class LinkTests
 
     [Theory]
     [InlineData("# Backup and restore\n\n[a](#backup-and-restore)")]
-    [InlineData("[a](LICENSE) [b](docs/server/operations.md#flags-of-serve) [c](https://etcd.io/docs)")]
+    [InlineData("[a](LICENSE) [b](docs/server/operations.md#exit-codes) [c](https://etcd.io/docs)")]
     public void A_valid_link_is_accepted(string text) => Assert.Empty(Broken(new MarkdownFile("x.md", text)));
 
     [Theory]
