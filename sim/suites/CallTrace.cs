@@ -18,11 +18,12 @@ internal static partial class CallTrace
     /// </summary>
     /// <param name="events">The events. If there is a failure, it is the last event.</param>
     /// <param name="failure">The failure; null if the test passed.</param>
-    public static List<(string Text, bool IsMarked)> Of(IReadOnlyList<TraceLine> events, Finding? failure)
+    public static List<TraceStep> Of(IReadOnlyList<TraceLine> events, Finding? failure)
     {
         var lines = new List<TraceLine>();
-        var shown = events.SkipLast(failure is null ? 0 : 1).Where(static line => !IsFraming(line));
-        foreach (var line in shown.Select(WithoutShortLatency))
+        var indexes = new List<int>();
+        var shown = events.SkipLast(failure is null ? 0 : 1).Select(WithoutShortLatency).Index();
+        foreach (var (index, line) in shown.Where(static one => !IsFraming(one.Item)))
         {
             if (lines is [.., { Message.Record: { IsRequest: true } request } previous]
                 && line.Message?.Record is { IsRequest: false } response
@@ -33,26 +34,26 @@ internal static partial class CallTrace
             else
             {
                 lines.Add(line);
+                indexes.Add(index);
             }
         }
 
         var subjects = SubjectsOf(failure, lines);
-        var trace = new List<(string, bool)>();
+        var trace = new List<TraceStep>();
         for (var start = 0; start < lines.Count;)
         {
             var first = lines[start];
             var times = lines.Skip(start).TakeWhile(line => line.Who == first.Who && line.What == first.What).Count();
             var isMarked = subjects.Exists(subject => first.What.Contains(subject, StringComparison.Ordinal));
-            var text = isMarked || first.What.Length <= MaxLineLength
-                ? $"{first}"
-                : $"{first with { What = first.What[..MaxLineLength] }}…";
-            trace.Add((times == 1 ? text : $"{text} ({times} times)", isMarked));
+            var what = isMarked || first.What.Length <= MaxLineLength ? first.What : $"{first.What[..MaxLineLength]}…";
+            var line = first with { What = times == 1 ? what : $"{what} ({times} times)" };
+            trace.Add(TraceStep.Of(line, isMarked, indexes[start]));
             start += times;
         }
 
         if (failure is not null)
         {
-            trace.Add(($"{TraceLine.OfBreak(events[^1].At, failure.Law)}", true));
+            trace.Add(TraceStep.Of(TraceLine.OfBreak(events[^1].At, failure.Law), isMarked: true, events.Count - 1));
         }
 
         return trace;

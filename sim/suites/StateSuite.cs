@@ -68,6 +68,7 @@ internal sealed record StateSuite() : Suite("States")
         {
             Steps = trace.Steps,
             Events = events,
+            Facts = trace.Facts,
             Trace = CallTrace.Of(events, finding),
         };
     }

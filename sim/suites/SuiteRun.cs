@@ -34,14 +34,17 @@ internal sealed record SuiteRun(Setup Setup, IReadOnlyList<Choice> Choices, ulon
     /// <summary>The size of the input: operations and faults. Shrinking minimizes it first.</summary>
     public int Steps { get; init; }
 
-    /// <summary>The lines of the printed trace; empty unless <see cref="RunOptions.KeepsTrace"/> was set.</summary>
-    public IReadOnlyList<(string Text, bool IsMarked)> Trace { get; init; } = [];
+    /// <summary>The steps of the printed trace; empty unless <see cref="RunOptions.KeepsTrace"/> was set.</summary>
+    public IReadOnlyList<TraceStep> Trace { get; init; } = [];
 
     /// <summary>The events for the HTML page of a suite without workloads; recorded with the trace.</summary>
     public IReadOnlyList<TraceLine> Events { get; init; } = [];
 
     /// <summary>The messages for the HTML page of a suite with workloads; recorded with the trace.</summary>
     public MessageLog? Messages { get; init; }
+
+    /// <summary>The states and the deliveries for the HTML page; recorded with the trace.</summary>
+    public IReadOnlyList<StepFact> Facts { get; init; } = [];
 
     /// <summary>The first violation that counts in this setup; null if there is none. A runaway always does.</summary>
     public Finding? Failure => Findings.FirstOrDefault(finding => IsRunaway || Setup.Counts(finding.Law));
@@ -57,6 +60,10 @@ internal sealed record SuiteRun(Setup Setup, IReadOnlyList<Choice> Choices, ulon
 
     /// <inheritdoc/>
     public (int, int) Size => (Steps, Choices.Count(static choice => choice.Value > 0));
+
+    /// <summary>Formats the numbered steps. The middle of a trace with more steps than the limit is left out.</summary>
+    public string FormatTrace(int maxLines) =>
+        FailureSections.Trace([.. Trace.Select(static step => (step.Text, step.IsMarked))], maxLines);
 
     /// <summary>Runs the same input and choices with the seeded bug off.</summary>
     public SuiteRun RepeatWithoutMutant() => (Setup with { Mutant = default }).Run(new SiteChooser(ScheduleChoices));
@@ -87,7 +94,7 @@ internal sealed record SuiteRun(Setup Setup, IReadOnlyList<Choice> Choices, ulon
         var end = TraceLine.OfBreak(at: null, thrown.Message);
         return new SuiteRun(setup, runaway?.Choices ?? choices.Made, choices.Hash, [finding])
         {
-            Trace = [($"{end}", true)],
+            Trace = [TraceStep.Of(end, isMarked: true, index: 0)],
             Events = [end],
         };
     }

@@ -35,7 +35,9 @@ internal sealed record TestSuite(string Name, Func<SimWorld, Task> Test, IReadOn
     /// <inheritdoc/>
     public override SuiteRun Run(Setup setup, IChooser chooser, RunOptions options)
     {
-        var recorder = options.KeepsTrace ? new TraceRecorder { FormatPayload = MessageFormat.OfPayload } : null;
+        var recorder = options.KeepsTrace
+            ? new TraceRecorder { Messages = new() { Facts = [] }, FormatPayload = MessageFormat.OfPayload }
+            : null;
         var report = TestExecution.Run(RunTestAsync, chooser, Bounds, recorder, seed: options.Seed);
         if (options.ChecksDeterminism && report.Broken is null)
         {
@@ -53,6 +55,7 @@ internal sealed record TestSuite(string Name, Func<SimWorld, Task> Test, IReadOn
             Report = report,
             Steps = setup.HasOptionalOperations ? report.Choices.Count(Operations.Runs) : 0,
             Events = report.Trace,
+            Facts = recorder?.Messages.Facts ?? [],
             Trace = options.KeepsTrace ? CallTrace.Of(report.Trace, finding) : [],
         };
 

@@ -33,7 +33,7 @@ internal sealed record WorkloadSuite(string Name, IReadOnlyDictionary<string, Wo
     {
         var workload = setup.Workload ?? Generate(setup, choices);
         var workloadChoices = choices.Made.Count;
-        var log = options.KeepsTrace ? new MessageLog() : null;
+        var log = options.KeepsTrace ? new MessageLog { Facts = [] } : null;
         setup = setup with { Workload = workload };
         var run = SuiteRun.Guard(setup, choices, options.Seed, () =>
             Check(setup, Execution.Run(workload, choices, setup.Mutant, log, steps, options.Seed), log));
@@ -59,21 +59,31 @@ internal sealed record WorkloadSuite(string Name, IReadOnlyDictionary<string, Wo
         var ofLaws = report.Violations.Select(
             static violation => new Finding(violation.Law.Name, violation.Message, violation.Law.Guarantee));
         var run = new SuiteRun(setup, report.Choices, report.Hash, [.. ofLaws]) { Report = report };
-        return log is null ? run : run with { Messages = log, Trace = TraceOf(report, run.Failure) };
+        return log is null ? run : run with { Messages = log, Facts = log.Facts ?? [], Trace = TraceOf(report, log) };
     }
 
     /// <summary>An execution continues after a check has failed, but the later lines would hide the cause.</summary>
-    private static List<(string, bool)> TraceOf(ExecutionReport report, Finding? failure)
+    private static List<TraceStep> TraceOf(ExecutionReport report, MessageLog log)
     {
         var lines = HistoryTrace.Lines(report);
         var failedEarly = report.History.Notes.Any(static note => note.IsViolation);
         var count = failedEarly ? lines.Last(static line => line.IsMarked).Number : lines.Count;
-        var trace = lines.Take(count).Select(static line => ($"{line.Who,-9} {line.What}", line.IsMarked)).ToList();
-        if (failure is not null && !trace.Exists(static line => line.IsMarked))
+        var trace = lines.Take(count).Select(line =>
+            StepOf(line.Who, line.What, line.IsMarked, line.Order > 0 ? line.Order : log.History[line.Seq].Order))
+            .ToList();
+        if (report.Violations is [var first, ..] && !IsShown(first))
         {
-            trace.Add(($"{"check",-9} {failure.Law} fails at the end of the execution", true));
+            trace.Add(StepOf("check", $"{first.Law} fails at the end of the execution", isMarked: true, int.MaxValue));
         }
 
         return trace;
+
+        // A write that a watch never delivers is marked, but the write itself violates nothing.
+        bool IsShown(Violation violation) => violation is { Seq: not null } or { Watch: null, Operations.Count: > 0 }
+            ? trace.Exists(static step => step.IsMarked)
+            : trace.Exists(step => HistoryTrace.IsCheckOf(violation, step));
+
+        static TraceStep StepOf(string who, string what, bool isMarked, int order) =>
+            new($"{who,-9} {what}", isMarked, who, what, order);
     }
 }

@@ -1,4 +1,5 @@
 using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Suites;
 using Vigil.Sim.Sweeps;
@@ -14,7 +15,9 @@ internal sealed class Explained
 
     public PageData Data { get; }
 
-    public StorePanels Store => Assert.IsType<StorePanels>(Data.Panels);
+    public StorePanels Store => Assert.Single(Data.Panels.OfType<StorePanels>());
+
+    public NodePanels Nodes => Assert.Single(Data.Panels.OfType<NodePanels>());
 
     public string Page => PageWriter.Write(Data);
 
@@ -29,6 +32,42 @@ internal sealed class Explained
         var failure = result.Failure ?? throw new InvalidOperationException($"{law} did not notice {mutant}.");
         var smallest = FailureShrinker.Within(2000).Shrink(failure).Smallest;
         return Schedule.Of(smallest, result.Seed, nameof(Strategy.Random));
+    }
+
+    /// <summary>The stored schedule of a seeded bug.</summary>
+    public static Schedule Stored(string name) => Schedule.Read(
+        File.ReadAllText(Path.Combine(Repository.Root, "sim", "mutants", "schedules", $"{name}.schedule.json")));
+
+    /// <summary>The model checker's counterexample for a seeded bug, and its report.</summary>
+    public static (Schedule Schedule, string Report) FindCounterexample(string name, string bug)
+    {
+        using var enabled = ActiveMutant.SwitchOn(bug);
+        var scope = StateSuite.FindScope(name)!;
+        var found = scope.CreateSpace().Search(new()).Counterexample;
+
+        Assert.True(found is not null, $"The scope {name} does not find {bug}.");
+        var pipeline = new SuiteFailures("vigil-sim", Save: static (file, _) => file, Announce: static _ => { });
+        return pipeline.Report(scope, found, new ActiveMutant(bug));
+    }
+
+    /// <summary>Fails unless the page has the steps of the printed trace, each at a moment of its own.</summary>
+    public void AssertHasStepsOf(IReadOnlyList<TraceStep> trace)
+    {
+        var (story, moments) = (Data.Story, Data.Moments);
+        var omitted = Data.LeftOut == 0 ? 0 : trace.Count - story.Count;
+        Assert.Equal(Enumerable.Range(omitted + 1, trace.Count - omitted), story.Select(static line => line.Number));
+        Assert.Equal(story.Select(static line => line.Moment).Distinct().Order(), story.Select(line => line.Moment));
+        Assert.All(story, line =>
+        {
+            Assert.Equal(line.Number, moments[line.Moment].Step);
+            Assert.Contains(line.What.TrimEnd(' ', '…'), trace[line.Number - 1].Text, StringComparison.Ordinal);
+            Assert.Contains(Data.Lanes, lane => lane.Name == moments[line.Moment].Lane);
+        });
+        Assert.Equal(Data.Violations.Count > 0, Data.Target >= 0);
+        if (Data.Target >= 0)
+        {
+            Assert.True(moments[Data.Target].Step is > 0 and var step && trace[step - 1].IsMarked, "Unmarked target.");
+        }
     }
 
     /// <summary>Explains a schedule.</summary>

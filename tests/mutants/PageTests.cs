@@ -16,13 +16,24 @@ public sealed class PageTests
     private static readonly Lazy<Schedule> Duplicate =
         new(() => Explained.Find("ResumeFromLastDelivered", "Resumable"));
 
-    [Fact]
-    [Trait("Category", "Long")]
-    public void Recording_an_execution_does_not_change_it()
+    [Theory]
+    [InlineData("ResumeFromLastDelivered")]
+    [InlineData("ApplyTwice")]
+    [InlineData("ForgetRights.Auth")]
+    [InlineData("SkipUpToDate.Raft")]
+    public void Recording_an_execution_does_not_change_it(string bug)
     {
-        var recorded = Duplicate.Value.Run(keepsTrace: true);
-        Assert.Equal(Duplicate.Value.Hash, recorded.Hash);
-        Assert.Equal(Duplicate.Value.Run().Findings, recorded.Findings);
+        var (plain, recorded) = (Explained.Stored(bug).Run(), Explained.Stored(bug).Run(keepsTrace: true));
+        Assert.Equal(plain.Hash, recorded.Hash);
+        Assert.Equal(plain.Findings, recorded.Findings);
+    }
+
+    [Fact]
+    public void The_page_of_a_cluster_with_users_has_the_state_of_each_member()
+    {
+        var states = Explained.Of(Explained.Stored("ForgetRights.Auth")).Nodes.Changes.Select(change => change.State);
+        Assert.Contains(states, state => state.Role == "leader");
+        Assert.Contains(states, state => state.Auth.StartsWith("auth on", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -83,7 +94,7 @@ public sealed class PageTests
         Assert.Equal(Duplicate.Value.Choices.Count, first.Points[^1].Choices);
         Assert.Equal(1, first.Points[^1].Share);
         Assert.Equal(1, first.To.Choices - first.From.Choices);
-        Assert.True(first.To.Share > first.From.Share);
+        Assert.Equal(first.IsDecisive, second.IsDecisive);
     }
 
     [Fact]
@@ -97,7 +108,7 @@ public sealed class PageTests
             var (exitCode, output, _) = SimProcessRun.Run("explain", file.Path);
             Assert.Equal(1, exitCode);
             Assert.Contains("BROKEN  Resumable", output, StringComparison.Ordinal);
-            Assert.Contains("The choice leads to step", output, StringComparison.Ordinal);
+            Assert.Contains("cause     Resumable is violated in ", output, StringComparison.Ordinal);
             Assert.True(PageWriter.IsPage(File.ReadAllText(page)));
             Assert.Equal(1, SimProcessRun.Run("explain", file.Path, "--no-cause").ExitCode);
         }

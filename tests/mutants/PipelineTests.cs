@@ -87,10 +87,10 @@ public sealed class PipelineTests(ITestOutputHelper output)
         Assert.DoesNotMatch(@"\w \d+ bytes( …|\n)|""(key|header)"": ", saved.Report);
         Assert.Contains("vigil-sim explain ", saved.Report, StringComparison.Ordinal);
 
-        var page = Explanation.Of(saved.Schedule, "vigil-sim replay", ranksCauses: false);
-        Assert.Equal(law, page.Violations[0].Law);
-        Assert.InRange(page.Story.Count, after.Trace.Count - 1, int.MaxValue);
-        Assert.True(PageWriter.IsPage(PageWriter.Write(page)));
+        var explained = Explained.Of(saved.Schedule);
+        Assert.Equal(law, explained.Data.Violations[0].Law);
+        explained.AssertHasStepsOf(after.Trace);
+        Assert.True(PageWriter.IsPage(explained.Page));
     }
 
     [Fact]

@@ -1,6 +1,4 @@
 using Vigil.Sim.Engine;
-using Vigil.Sim.Harness;
-using Vigil.Sim.Suites;
 using Vigil.Sim.Sweeps;
 using Xunit;
 
@@ -61,7 +59,8 @@ public sealed class StateSearchMutantTests
     [MemberData(nameof(Bugs))]
     [Trait("Category", "Long")]
     public void A_seeded_bug_has_a_counterexample_that_replays(string bug) =>
-        AssertReplays(Find(BugsByScope.Single(scope => scope.Value.Contains(bug)).Key, bug));
+        AssertReplays(
+            Explained.FindCounterexample(BugsByScope.Single(scope => scope.Value.Contains(bug)).Key, bug));
 
     [Theory]
     [InlineData("watch-combined", "ProgressBelowConsumer")]
@@ -69,7 +68,7 @@ public sealed class StateSearchMutantTests
     [Trait("Category", "Long")]
     public void A_lost_progress_request_of_a_merged_watch_is_found(string scope, string bug)
     {
-        var failure = Find(scope, bug);
+        var failure = Explained.FindCounterexample(scope, bug);
 
         Assert.Equal("ProgressNotified", failure.Schedule.Law);
         AssertReplays(failure);
@@ -82,7 +81,7 @@ public sealed class StateSearchMutantTests
     [InlineData("raft-elections+1", "VoteTwice", 3, "n2")]
     public void A_counterexample_is_short_and_has_an_HTML_report(string scope, string bug, int steps, string lane)
     {
-        var failure = Find(scope, bug);
+        var failure = Explained.FindCounterexample(scope, bug);
         var page = Explained.Of(failure.Schedule).Data;
 
         AssertReplays(failure);
@@ -92,15 +91,30 @@ public sealed class StateSearchMutantTests
         Assert.Contains("vigil-sim replay", failure.Report, StringComparison.Ordinal);
     }
 
-    private static (Schedule Schedule, string Report) Find(string name, string bug)
+    [Theory]
+    [InlineData("watch-cursor", "ResumeFromNow", "gap")]
+    [InlineData("watch-cursor", "ResumeFromLastDelivered", "duplicate")]
+    [InlineData("stream-filters", "RepeatAfterSync", "duplicate")]
+    public void The_page_of_a_counterexample_marks_the_wrong_event(string scope, string bug, string mark)
     {
-        using var enabled = ActiveMutant.SwitchOn(bug);
-        var scope = StateSuite.FindScope(name)!;
-        var found = scope.CreateSpace().Search(new()).Counterexample;
+        var explained = Explained.Of(Explained.FindCounterexample(scope, bug).Schedule);
+        var watch = Assert.Single(explained.Store.Watches);
 
-        Assert.True(found is not null, $"The scope {name} does not find {bug}.");
-        var pipeline = new SuiteFailures("vigil-sim", Save: static (file, _) => file, Announce: static _ => { });
-        return pipeline.Report(scope, found, new ActiveMutant(bug));
+        var marks = watch.Expected.Where(one => one.IsBroken).Select(one => one.Mark)
+            .Concat(watch.Delivered.Where(one => one.IsBroken).Select(one => one.Mark));
+        Assert.Contains(mark, marks);
+        Assert.NotEmpty(explained.Store.Revisions);
+        Assert.NotEmpty(explained.Data.Bounds);
+    }
+
+    [Fact]
+    public void Each_message_of_a_counterexample_arrives_as_it_was_sent()
+    {
+        var moments = Explained.Of(Explained.FindCounterexample("watch-cursor", "ResumeFromNow").Schedule).Data.Moments;
+        var arrivals = moments.Where(one => one.Text.StartsWith("receives ", StringComparison.Ordinal)).ToList();
+
+        Assert.NotEmpty(arrivals);
+        Assert.All(arrivals, one => Assert.Equal($"sends {one.Text["receives ".Length..]}", moments[one.Source].Text));
     }
 
     private static void AssertReplays((Schedule Schedule, string Report) failure)
@@ -109,5 +123,6 @@ public sealed class StateSearchMutantTests
 
         Assert.Equal(ReplayResultKind.Exact, replayed.Kind);
         Assert.Empty(replayed.Report.RepeatWithoutMutant().Findings);
+        Explained.Of(failure.Schedule).AssertHasStepsOf(failure.Schedule.Run(keepsTrace: true).Trace);
     }
 }

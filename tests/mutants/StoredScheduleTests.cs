@@ -22,8 +22,7 @@ public sealed class StoredScheduleTests
             .Select(static path => Path.GetRelativePath(OfReleases, path)),
     ];
 
-    private static Schedule Duplicate =>
-        Schedule.Read(File.ReadAllText(Path.Combine(OfMutants, "RepeatAfterSync.schedule.json")));
+    private static Schedule Duplicate => Explained.Stored("RepeatAfterSync");
 
     [Fact]
     public void A_schedule_that_no_longer_shows_its_bug_is_a_problem() => Assert.StartsWith(
@@ -86,15 +85,23 @@ public sealed class StoredScheduleTests
 
     /// <summary>One test, because the cases of a theory would share one core.</summary>
     [Fact]
-    public void Every_stored_schedule_has_a_page()
+    public void Every_stored_schedule_has_a_page_with_the_steps_of_its_trace()
     {
         var paths = new[] { OfMutants, CorpusTests.Folder }.SelectMany(static folder => Directory.GetFiles(folder));
         Assert.Empty(paths.AsParallel().Select(FindError).OfType<string>().ToList());
 
         static string? FindError(string path) =>
-            Record.Exception(() => Explained.Of(Schedule.Read(File.ReadAllText(path))).Page) is { } error
+            Record.Exception(() => Check(Schedule.Read(File.ReadAllText(path)))) is { } error
                 ? $"{Path.GetFileName(path)}: {error}"
                 : null;
+
+        static void Check(Schedule schedule)
+        {
+            var run = schedule.Run(keepsTrace: true);
+            var explained = Explained.Of(schedule);
+            explained.AssertHasStepsOf(run.Trace);
+            Assert.True(PageWriter.IsPage(explained.Page));
+        }
     }
 
     /// <summary>Fails unless a stored schedule is a valid regression test.</summary>

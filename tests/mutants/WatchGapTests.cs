@@ -1,5 +1,6 @@
 using Vigil.Sim.Engine;
 using Vigil.Sim.Harness;
+using Vigil.Sim.Suites;
 using Vigil.Sim.Sweeps;
 using Xunit;
 using Xunit.Abstractions;
@@ -52,15 +53,16 @@ public sealed class WatchGapTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Deployments))]
-    internal void The_page_shows_the_state_change_before_the_missed_write(int members, Embedding embedding)
+    internal void The_page_shows_the_state_change_and_blames_no_write(int members, Embedding embedding)
     {
-        var log = new MessageLog();
-        var report = Run(CatchUpThenWrite(members, embedding, writes: 1), Bug, log);
+        var workload = CatchUpThenWrite(members, embedding, writes: 1);
+        var setup = new Setup(SuiteCatalog.For(workload)) { Workload = workload, Mutant = Bug };
+        var page = Explained.Of(Schedule.Of(setup.Run(new RandomWalk(1)), seed: 1, "Random")).Data;
 
-        var moments = Timeline.Of(report, log, new KeySpace(report.History, report.Order));
-        var target = moments[CausalPast.Target(moments, report)];
-        Assert.True(target is { Kind: MomentKind.Write, Revision: 3, IsBroken: true });
-        Assert.Contains(moments.Take(target.Id), moment => moment.Text == Cause);
+        var missed = Assert.Single(page.Moments, moment => moment is { Kind: MomentKind.Write, IsBroken: true });
+        Assert.Equal(3, missed.Revision);
+        Assert.Contains(page.Moments.Take(missed.Id), moment => moment.Text == Cause);
+        Assert.Equal("Convergence fails at the end of the execution", page.Moments[page.Target].Text);
     }
 
     [Theory]

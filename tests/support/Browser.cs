@@ -49,14 +49,15 @@ internal sealed class Browser : IAsyncDisposable
     /// <param name="file">The path or URL of the page.</param>
     /// <param name="width">The width of the window in pixels.</param>
     /// <param name="isDark">Whether the user prefers dark mode.</param>
-    public static async Task<Browser> OpenAsync(string file, int width = 1400, bool isDark = false)
+    /// <param name="height">The height of the window in pixels.</param>
+    public static async Task<Browser> OpenAsync(string file, int width = 1400, bool isDark = false, int height = 1200)
     {
         var browser = await Puppeteer.LaunchAsync(new LaunchOptions
         {
             ExecutablePath = Tool.PathOf(Tool.Chromium),
             Headless = true,
             Args = Flags,
-            DefaultViewport = new ViewPortOptions { Width = width, Height = 1200 },
+            DefaultViewport = new ViewPortOptions { Width = width, Height = height },
             Timeout = TimeoutMilliseconds,
         });
         try

@@ -87,7 +87,7 @@ internal static class ExplainCommand
 
         Console.Write(FailureSections.Section("cause", data.Cause?.Text ?? ""));
         Console.WriteLine(string.Create(
-            CultureInfo.InvariantCulture, $"report    {page} ({data.Moments.Count} steps, {html.Length / 1024} KiB)"));
+            CultureInfo.InvariantCulture, $"report    {page} ({data.Story.Count} steps, {html.Length / 1024} KiB)"));
         return found.Report.Holds ? ExitCodes.Held : ExitCodes.Broken;
     }
 

@@ -16,6 +16,12 @@ internal sealed class MessageLog
     /// <summary>The position of each history entry among the messages, by the entry's number.</summary>
     public IReadOnlyDictionary<long, LogPlace> History => _history;
 
+    /// <summary>The states of the servers, in order; null if no report needs them.</summary>
+    public List<StepFact>? Facts { get; init; }
+
+    /// <summary>Adds a fact that holds from the next recorded event on.</summary>
+    public void Observe(object fact) => Facts?.Add(new StepFact(_order + 1, fact));
+
     /// <summary>Starts recording.</summary>
     internal void Begin(Scheduler scheduler) => _scheduler = scheduler;
 

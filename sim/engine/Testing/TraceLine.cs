@@ -34,6 +34,9 @@ internal sealed record TraceLine(TimeSpan? At, string Who, string What)
     /// <summary>The message that it is about, with its content in words; null for other lines.</summary>
     public (MessageRecord Record, string Words)? Message { get; init; }
 
+    /// <summary>The index of the line that sent the message that this line receives; null for none.</summary>
+    public int? Source { get; init; }
+
     /// <summary>The last line of a trace: the failure.</summary>
     public static TraceLine OfBreak(TimeSpan? at, string message) => new(at, "", $"BROKEN: {message}");
 

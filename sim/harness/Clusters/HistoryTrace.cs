@@ -1,5 +1,6 @@
 using System.Globalization;
 using Vigil.Model;
+using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.Harness;
 
@@ -11,6 +12,9 @@ namespace Vigil.Sim.Harness;
 /// <param name="What">What happened.</param>
 internal sealed record HistoryLine(long Seq, int Number, bool IsMarked, string Who, string What)
 {
+    /// <summary>The position of a note among the messages; 0 for a record, which the log finds by its number.</summary>
+    public int Order { get; init; }
+
     /// <summary>The line as it is printed.</summary>
     public string Text =>
         string.Create(CultureInfo.InvariantCulture, $"{(IsMarked ? '>' : ' ')} {Number,3}  {Who,-9} {What}");
@@ -30,13 +34,13 @@ internal static class HistoryTrace
     internal static IReadOnlyList<HistoryLine> Lines(
         ExecutionHistory history, IReadOnlyList<Violation> violations)
     {
-        var seen = new List<(long Seq, bool IsMarked, string Who, string What)>();
+        var seen = new List<HistoryLine>();
         foreach (var operation in history.Operations)
         {
             var isMarked = violations.Any(v => v.Operations.Contains(operation.Id));
             seen.Add(!operation.IsOfClient
-                ? (operation.Invoked, isMarked, "store", operation.ByItself)
-                : (operation.Invoked, isMarked, $"client {operation.Client}",
+                ? Line(operation.Invoked, isMarked, "store", operation.ByItself)
+                : Line(operation.Invoked, isMarked, $"client {operation.Client}",
                     $"{operation.Request}{OptionsOf(operation.Request)} … {operation.Outcome}"));
         }
 
@@ -44,16 +48,18 @@ internal static class HistoryTrace
         {
             var who = $"client {watch.Client}";
             var options = OptionsOf(watch.Request);
-            seen.Add((watch.Invoked, false, who, $"watch {watch.Id} starts: {watch.Request}{options}"));
+            seen.Add(Line(watch.Invoked, false, who, $"watch {watch.Id} starts: {watch.Request}{options}"));
             foreach (var item in watch.Items)
             {
                 var isMarked = IsAbout(violations, watch, item) || ResumesInto(violations, watch, item);
-                seen.Add((item.Seq, isMarked, who, $"watch {watch.Id} {Describe(item)}"));
+                seen.Add(Line(item.Seq, isMarked, who, $"watch {watch.Id} {Describe(item)}"));
             }
         }
 
-        seen.AddRange(history.Faults.Select(fault => (fault.Seq, false, "fault", fault.Text)));
-        seen.AddRange(history.Notes.Select(static note => (note.Seq, note.IsViolation, note.Who, What: note.What()))
+        seen.AddRange(history.Faults.Select(fault => Line(fault.Seq, false, "fault", fault.Text)));
+        seen.AddRange(history.Notes.OrderBy(static note => note.Place.Order)
+            .Select(static note =>
+                Line(note.Seq, note.IsViolation, note.Who, note.What()) with { Order = note.Place.Order })
             .Where(static note => note.What.Length > 0));
 
         // The sort is stable, so a note stays behind what was recorded before it.
@@ -63,23 +69,28 @@ internal static class HistoryTrace
         {
             // Repeated items, such as failed reconnects, are written once, unless one of them is marked.
             var alike = i + 1;
-            while (alike < seen.Count && seen[alike] with { Seq = seen[i].Seq } == seen[i])
+            while (alike < seen.Count && seen[alike] with { Seq = seen[i].Seq, Order = seen[i].Order } == seen[i])
             {
                 alike++;
             }
 
             var times = alike - i > 1 ? $" ({alike - i} times)" : "";
-            var (seq, isMarked, who, what) = seen[i];
-            lines.Add(new HistoryLine(seq, lines.Count + 1, isMarked, who, what + times));
+            lines.Add(seen[i] with { Number = lines.Count + 1, What = seen[i].What + times });
             i = alike;
         }
 
         return lines;
+
+        static HistoryLine Line(long seq, bool isMarked, string who, string what) => new(seq, 0, isMarked, who, what);
     }
 
     /// <summary>True when a violation refers to this item of a watch.</summary>
     internal static bool IsAbout(IReadOnlyList<Violation> violations, WatchRecord watch, WatchItem item) =>
         violations.Any(v => v.Watch == watch.Id && v.Seq == item.Seq);
+
+    /// <summary>True when a step says that a check has found this violation.</summary>
+    internal static bool IsCheckOf(Violation violation, TraceStep step) =>
+        step.Who == "check" && step.What.StartsWith($"{violation.Law} ", StringComparison.Ordinal);
 
     /// <summary>True for the last resume of a watch before a violation, if the watch delivered nothing since.</summary>
     private static bool ResumesInto(IReadOnlyList<Violation> violations, WatchRecord watch, WatchItem item)
@@ -91,7 +102,8 @@ internal static class HistoryTrace
 
         var later = watch.Items.Where(other => other.Seq > item.Seq);
         var end = later.FirstOrDefault(static other => other is WatchReconnected or WatchEvents)?.Seq ?? long.MaxValue;
-        return violations.Any(one => one.Watch == watch.Id && one.Seq > item.Seq && one.Seq <= end);
+        return violations.Where(one => one.Watch == watch.Id).Select(static one => one.Seq ?? long.MaxValue)
+            .Any(seq => seq > item.Seq && seq <= end);
     }
 
     /// <summary>Describes an item that a watch delivered.</summary>

@@ -4,12 +4,6 @@ using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.Harness;
 
-/// <summary>A change of a server-side watcher's state or next revision.</summary>
-/// <param name="Place">The position among the messages and history records.</param>
-/// <param name="Server">The name of the server's process.</param>
-/// <param name="Text">The description in a trace.</param>
-internal sealed record WatcherChange(LogPlace Place, string Server, string Text);
-
 /// <summary>Records the state changes of server-side watchers, to explain a violation that concerns a watch.</summary>
 /// <remarks>
 /// It exists only for an execution with a <see cref="MessageLog"/>. It reads the watchers whenever a store releases its
@@ -39,19 +33,15 @@ internal sealed class WatcherTrace
     }
 
     /// <summary>Returns the history with a note for each change that <see cref="Explaining"/> selects.</summary>
-    public ExecutionHistory Annotate(ExecutionHistory history, IReadOnlyList<Violation> violations)
-    {
-        var notes = Explaining(history, violations).Select(
-            static change => new HistoryNote(change.Place.Seq, change.Server, () => change.Text, IsViolation: false));
-        return history with { Notes = [.. history.Notes, .. notes] };
-    }
+    public ExecutionHistory Annotate(ExecutionHistory history, IReadOnlyList<Violation> violations) =>
+        history with { Notes = [.. history.Notes, .. Explaining(history, violations)] };
 
     /// <summary>Returns the changes that led to the first violation by a watch; empty if there is none.</summary>
     /// <remarks>
     /// A server does not know which logical watch a watcher serves, so watchers are matched by key range and creation
     /// time. They are numbered, because a watch has a new one after each reconnect.
     /// </remarks>
-    public IReadOnlyList<WatcherChange> Explaining(ExecutionHistory history, IReadOnlyList<Violation> violations)
+    private IEnumerable<HistoryNote> Explaining(ExecutionHistory history, IReadOnlyList<Violation> violations)
     {
         if (violations.FirstOrDefault(static found => found.Watch is not null) is not { Watch: { } id } violation)
         {
@@ -60,12 +50,11 @@ internal sealed class WatcherTrace
 
         var watch = history.Watches[id];
         var end = violation.Seq ?? long.MaxValue;
-        var changes = _observations
+        return _observations
             .Where(observed => observed.Place.Seq < end)
             .GroupBy(static observed => observed.Watcher)
             .Where(life => MayServe(life.First(), watch))
             .SelectMany(static (life, index) => life.Select(observed => Describe(observed, number: index + 1)));
-        return [.. changes.OrderBy(static change => change.Place.Order)];
     }
 
     private static bool MayServe(Observation creation, WatchRecord watch)
@@ -81,7 +70,7 @@ internal sealed class WatcherTrace
         static ReadOnlySpan<byte> FirstKey(ReadOnlySpan<byte> key) => key.IsEmpty ? KeyRange.All.Key.Span : key;
     }
 
-    private static WatcherChange Describe(Observation observed, int number)
+    private static HistoryNote Describe(Observation observed, int number)
     {
         var state = NameOf(observed.State);
         var transition = observed.Previous switch
@@ -91,7 +80,8 @@ internal sealed class WatcherTrace
             { } previous => $"{NameOf(previous)} → {state}",
         };
         var text = $"watcher #{number} {transition}, next revision {observed.NextRevision}";
-        return new WatcherChange(observed.Place, observed.Server, text);
+        var place = observed.Place;
+        return new HistoryNote(place.Seq, observed.Server, () => text, IsViolation: false) { Place = place };
 
         static string NameOf(WatcherState state) => state.ToString().ToLowerInvariant();
     }

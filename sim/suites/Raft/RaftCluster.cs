@@ -95,10 +95,21 @@ internal sealed class RaftCluster : IEntropy
 
     public void Log([InterpolatedStringHandlerArgument("")] ref RaftLine line, RaftLaw? violated = null)
     {
-        if (Scope.KeepsTrace)
+        if (!Scope.KeepsTrace)
         {
-            _trace.Add(new RaftEvent(Running ?? "outside", line.ToStringAndClear(), Choices.Made.Count, violated));
+            return;
         }
+
+        // A spare machine has an empty disk until it is added to the cluster.
+        var states = Members.Where(static member => member.Disk is not { Snapshot: null, Entries.Count: 0 })
+            .Select(static member => NodeState.Of(member.Id, member.Node)).ToList();
+        if (_trace is [.., var previous])
+        {
+            _trace[^1] = previous with { After = states };
+        }
+
+        var text = line.ToStringAndClear();
+        _trace.Add(new RaftEvent(Running ?? "outside", text, Choices.Made.Count, violated) { Before = states });
     }
 
     /// <summary>Draws an index with probabilities given by weights.</summary>

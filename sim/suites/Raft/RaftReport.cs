@@ -1,4 +1,5 @@
 using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 
 namespace Vigil.Sim.Suites;
 
@@ -32,4 +33,11 @@ internal sealed record RaftReport(
 /// <param name="Text">What happened.</param>
 /// <param name="Choices">The number of choices before it.</param>
 /// <param name="Violated">The law whose violation it reports; null for other lines.</param>
-internal sealed record RaftEvent(string Process, string Text, int Choices, RaftLaw? Violated);
+internal sealed record RaftEvent(string Process, string Text, int Choices, RaftLaw? Violated)
+{
+    /// <summary>The states of the nodes before it.</summary>
+    public IReadOnlyList<NodeState> Before { get; init; } = [];
+
+    /// <summary>The states of the nodes before the next line; empty for the last line.</summary>
+    public IReadOnlyList<NodeState> After { get; init; } = [];
+}

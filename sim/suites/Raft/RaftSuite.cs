@@ -67,12 +67,18 @@ internal sealed record RaftSuite() : Suite("Raft")
         // The execution continues after a violation, but the trace ends there.
         var end = failure is null ? report.Trace.Count : report.Trace.TakeWhile(IsBeforeFailure).Count() + 1;
         var events = RaftTrace.Condense([.. report.Trace.Take(end)]);
+        var lines = events.Select(RaftTrace.ToTraceLine).ToList();
         return new SuiteRun(setup, report.Choices, report.Hash, [.. findings])
         {
             Report = report,
             Steps = failure?.Step ?? report.Steps,
-            Trace = [.. events.Select(static line => (line.Text, line.Violated is not null))],
-            Events = [.. events.Select(RaftTrace.ToTraceLine)],
+            Trace =
+            [
+                .. events.Select((line, index) =>
+                    TraceStep.Of(lines[index], line.Violated is not null, index) with { Text = line.Text }),
+            ],
+            Events = lines,
+            Facts = [.. events.SelectMany(RaftTrace.FactsOf)],
         };
 
         bool IsBeforeFailure(RaftEvent line) => line.Violated != failure.Law;

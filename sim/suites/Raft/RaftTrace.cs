@@ -35,7 +35,7 @@ internal static partial class RaftTrace
             if (ticks.Remove(sender, out var count))
             {
                 var text = $"n{sender} has ticked {(count == 1 ? "once" : $"{count} times")}";
-                lines.Add(line with { Text = text });
+                lines.Add(line with { Text = text, After = line.Before });
             }
 
             lines.Add(line);
@@ -43,6 +43,10 @@ internal static partial class RaftTrace
 
         return lines;
     }
+
+    /// <summary>Returns the states of the nodes after an event, for the HTML report.</summary>
+    public static IEnumerable<StepFact> FactsOf(RaftEvent line, int index) =>
+        line.After.Select(state => new StepFact((2 * index) + 1, state));
 
     /// <summary>Converts an event for the HTML report. A message becomes an arrow that ends at its arrival.</summary>
     public static TraceLine ToTraceLine(RaftEvent line, int index)

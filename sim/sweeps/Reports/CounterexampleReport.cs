@@ -29,7 +29,7 @@ internal static class CounterexampleReport
         var report = Section("BROKEN", FailureText.Violations(run).Single())
             + "\n"
             + Section("bounds", scope.Bounds)
-            + Section("steps", $"{run.Steps}")
+            + Section("actions", $"{run.Steps}")
             + FailureText.Details(run, schedule)
             + (path is null ? "" : FailureText.Commands(path, failures.Program));
         return (schedule, report);

@@ -51,7 +51,7 @@ internal static class FailureText
             + Section("mutant", schedule.Mutant)
             + Section("settings", string.Join(", ", settings))
             + (run.IsRunaway ? "" : FailurePipeline.Describe("Tracing", () =>
-                Trace(schedule.Run(keepsTrace: true).Trace, maxLines: int.MaxValue)));
+                schedule.Run(keepsTrace: true).FormatTrace(maxLines: int.MaxValue)));
     }
 
     /// <summary>The commands that replay a schedule file, and that write its HTML page.</summary>

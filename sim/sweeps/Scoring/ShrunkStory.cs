@@ -17,8 +17,8 @@ internal static class ShrunkStory
     {
         var limits = new ShrinkLimits { MaxExecutions = run.Setup.Suite.ShrinkExecutions, IsOver = isOver };
         var smallest = new FailureShrinker { Limits = limits }.Shrink(run).Smallest;
-        var trace = smallest.Setup.Run(new SiteChooser(smallest.Choices), new RunOptions(KeepsTrace: true)).Trace;
-        var numbered = FailureSections.Trace(trace, MaxLines).TrimEnd().Split('\n').Skip(1);
+        var traced = smallest.Setup.Run(new SiteChooser(smallest.Choices), new RunOptions(KeepsTrace: true));
+        var numbered = traced.FormatTrace(MaxLines).TrimEnd().Split('\n').Skip(1);
         return [.. numbered, $"{smallest.Failure}"];
     }
 }

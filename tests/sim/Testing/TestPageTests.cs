@@ -64,6 +64,39 @@ public sealed class TestPageTests
     }
 
     [Fact]
+    public void No_choice_is_named_if_most_runs_fail_without_it()
+    {
+        var failure = Fail(Test);
+        var cause = TestPage.Of(failure, TestFailures.RankCauses(failure.Schedule, Test)).Cause;
+        Assert.NotNull(cause);
+        Assert.EndsWith("No single choice was found that decides the failure.", cause.Text, StringComparison.Ordinal);
+        Assert.Equal(-1, cause.Moment);
+
+        static Task Test(SimWorld world)
+        {
+            var passes = world.Choose("rarely passes", 5) == 0;
+            world.Note("chosen");
+            world.Check(passes, "usual");
+            return Task.CompletedTask;
+        }
+    }
+
+    [Fact]
+    public void A_rise_by_chance_is_not_decisive()
+    {
+        // The result doesn't depend on the recorded choices, but the shares of 40 prefixes vary widely.
+        var recorded = Enumerable.Repeat(new Choice(ChoiceKind.Fault, "unrelated", 2, 0), 40).ToList();
+        var reports = Enumerable.Range(1, 50).Select(seed => new CauseRanking(recorded, Fails, (ulong)seed).Rank());
+        Assert.DoesNotContain(reports, report => report.IsDecisive);
+
+        bool Fails(IChooser chooser)
+        {
+            recorded.ForEach(choice => chooser.Choose(choice.Kind, choice.Site, choice.Bound));
+            return chooser.Choose(ChoiceKind.Fault, "luck", 10) < 6;
+        }
+    }
+
+    [Fact]
     public void Of_a_long_story_the_end_is_shown()
     {
         var page = TestPage.Of(Fail(world =>

@@ -55,7 +55,11 @@ internal sealed class DeclaredActor<T> : Actor<Move, ulong, DeclaredView>
     }
 
     /// <summary>Takes a step, and adds it and its effects to a trace.</summary>
-    public void Apply(Move input, StateTrace trace) => Apply(input, trace.Add, text => trace.Add("search", text));
+    public void Apply(Move input, StateTrace trace)
+    {
+        _world.Log.Observe = trace.Observe;
+        Apply(input, trace.Add, text => trace.Add("search", text));
+    }
 
     /// <inheritdoc/>
     public override DeclaredView Inspect()

@@ -34,4 +34,7 @@ internal sealed record StateLog(HashSet<string> Reached) : IConstant
 {
     /// <summary>Receives the author and the text of each line; null while earlier actions are being repeated.</summary>
     public Action<string, string>? Write { get; set; }
+
+    /// <summary>Receives the facts for the HTML report; null unless a trace is recorded.</summary>
+    public Action<object>? Observe { get; set; }
 }

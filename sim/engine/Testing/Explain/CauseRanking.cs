@@ -6,7 +6,8 @@ namespace Vigil.Sim.Engine;
 /// </summary>
 /// <remarks>
 /// Follows Groce and Kroening's idea of explaining a failure by similar executions. It first samples prefixes at
-/// equal distances, then bisects the interval with the largest increase down to a single choice.
+/// equal distances, then bisects the interval with the largest increase down to a single choice. The largest
+/// of many increases is often due to chance, so new executions must confirm it.
 /// </remarks>
 /// <param name="recorded">The choices of the failure.</param>
 /// <param name="fails">Runs an execution; true if it fails in the same way.</param>
@@ -17,10 +18,11 @@ internal sealed class CauseRanking(
 {
     private const int MaxPrefixes = 40;
     private const int RunsEach = 20;
+    private const int ConfirmingRuns = 40;
 
     private readonly SortedDictionary<int, CausePoint> _points = [];
 
-    /// <summary>The maximum number of executions.</summary>
+    /// <summary>The maximum number of executions, without those that confirm the result.</summary>
     public int MaxExecutions => MaxPoints * RunsEach;
 
     private int MaxPoints => recorded.Count <= MaxPrefixes
@@ -44,7 +46,18 @@ internal sealed class CauseRanking(
             (from, to) = middle.Share - from.Share >= to.Share - middle.Share ? (from, middle) : (middle, to);
         }
 
-        return new CauseReport([.. _points.Values], from, to);
+        var isPromising = to.Share >= 0.75 && to.Share - from.Share >= 0.25;
+        var isDecisive = false;
+        if (isPromising)
+        {
+            from = _points[from.Choices] = Sample(from.Choices, firstRun: RunsEach, ConfirmingRuns);
+            to = _points[to.Choices] = Sample(to.Choices, firstRun: RunsEach, ConfirmingRuns);
+
+            // With these shares of 40 runs each, the 95 % intervals can't overlap.
+            isDecisive = to.Share >= 0.9 && to.Share - from.Share >= 1.0 / 3;
+        }
+
+        return new CauseReport([.. _points.Values], from, to, isDecisive);
     }
 
     private CausePoint Measure(int length)
@@ -54,17 +67,17 @@ internal sealed class CauseRanking(
             return known;
         }
 
-        var broken = 0;
-        for (var run = 0; run < RunsEach; run++)
-        {
-            var rest = unchecked(seed + ((ulong)length << 20) + (ulong)run);
-            broken += fails(new PrefixChooser(recorded, length, rest)) ? 1 : 0;
-        }
-
-        var point = new CausePoint(length, broken, RunsEach);
+        var point = Sample(length, firstRun: 0, RunsEach);
         _points.Add(length, point);
         onProgress?.Invoke(_points.Count, Math.Max(_points.Count, MaxPoints));
         return point;
+    }
+
+    private CausePoint Sample(int length, int firstRun, int runs)
+    {
+        var broken = Enumerable.Range(firstRun, runs).Count(
+            run => fails(new PrefixChooser(recorded, length, unchecked(seed + ((ulong)length << 20) + (ulong)run))));
+        return new CausePoint(length, broken, runs);
     }
 
     private (CausePoint From, CausePoint To) LargestRise()

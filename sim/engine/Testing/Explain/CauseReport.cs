@@ -14,57 +14,59 @@ internal sealed record CausePoint(int Choices, int Broken, int Runs)
 /// <param name="Points">The measurements, ordered by prefix length.</param>
 /// <param name="From">The prefix before the largest increase.</param>
 /// <param name="To">The prefix after it; the same when there is no increase.</param>
-internal sealed record CauseReport(IReadOnlyList<CausePoint> Points, CausePoint From, CausePoint To)
+/// <param name="IsDecisive">Whether the failure is nearly certain after that choice, and far rarer before it.</param>
+internal sealed record CauseReport(IReadOnlyList<CausePoint> Points, CausePoint From, CausePoint To, bool IsDecisive)
 {
-    /// <summary>Prepares the ranking for a page.</summary>
+    /// <summary>Prepares the ranking for a page. It names a choice only if that choice is decisive.</summary>
     /// <param name="failure">The failure as the beginning of a sentence, such as "Unique breaks".</param>
     /// <param name="choices">The choices that were ranked.</param>
     /// <param name="moments">The moments of the page.</param>
     public PageCause ToPage(string failure, IReadOnlyList<Choice> choices, IReadOnlyList<Moment> moments)
     {
-        var points = Points.ToList();
+        if (!IsDecisive)
+        {
+            var rate = $"{failure} in {Points[0].Broken} of {Points[0].Runs} runs with random choices.";
+            return new PageCause([], [], 0, 0, -1, $"{rate} No single choice was found that decides the failure.");
+        }
+
+        var (points, choice) = (Points.ToList(), choices[To.Choices - 1]);
+        var moment = FindEffect(choice, moments);
+        var effect = moment is null ? "" : $" The choice leads to {Describe(moment, moments)}.";
         return new PageCause(
             points,
             [.. points.Select(
                 point => moments.FirstOrDefault(m => m.Choices >= point.Choices)?.Id ?? moments.Count - 1)],
             points.IndexOf(From),
             points.IndexOf(To),
-            FindMoment(moments)?.Id ?? -1,
-            Describe(failure, choices, moments));
+            moment?.Id ?? -1,
+            $"{failure} in {From.Broken} of {From.Runs} runs that are random from choice {To.Choices} of "
+            + $"{choices.Count} on, but in {To.Broken} of {To.Runs} runs that keep this choice "
+            + $"({Describe(choice)}).{effect}");
     }
 
-    /// <summary>The moment that caused the largest increase; null when there is none.</summary>
-    private Moment? FindMoment(IReadOnlyList<Moment> moments)
+    /// <summary>The moment that shows the effect of the deciding choice; null if none is known to.</summary>
+    private Moment? FindEffect(Choice choice, IReadOnlyList<Moment> moments)
     {
-        if (From == To)
-        {
-            return null;
-        }
-
         // The effect of a choice follows it. Prefer a moment that a person recognizes by name over a message.
         var first = moments.FirstOrDefault(moment => moment.Choices >= To.Choices);
-        return moments.FirstOrDefault(moment => moment.Choices == first?.Choices && moment.Kind != MomentKind.Send)
-            ?? first;
+        var effect = moments.FirstOrDefault(moment => moment.Choices == first?.Choices && moment.Step > 0) ?? first;
+
+        // A random number, such as the length of a timeout, can take effect at any later time.
+        return choice.Kind != ChoiceKind.Entropy && effect is { IsCausal: true } ? effect : null;
     }
 
-    private string Describe(string failure, IReadOnlyList<Choice> choices, IReadOnlyList<Moment> moments)
+    private static string Describe(Moment moment, IReadOnlyList<Moment> moments)
     {
-        if (From == To)
-        {
-            return $"{failure} in {Points[0].Broken} of {Points[0].Runs} random runs, and no choice makes it more "
-                + "likely.";
-        }
-
-        var moment = FindMoment(moments) is { } found
-            ? $"step {found.Id + 1}, {found.Lane}: {found.Text}" : "the end of the execution";
-        return $"{failure} in {From.Broken} of {From.Runs} runs that are random from choice {To.Choices} of "
-            + $"{choices.Count} on, but in {To.Broken} of {To.Runs} runs that keep this choice "
-            + $"({Describe(choices[To.Choices - 1])}). The choice leads to {moment}.";
+        var before = moments.Take(moment.Id + 1).Max(static earlier => earlier.Step);
+        var place = moment.Step > 0 ? $"step {moment.Step}"
+            : before > 0 ? $"an event after step {before}"
+            : "an event before the first step";
+        return $"{place}, {moment.Lane}: {moment.Text}";
     }
 
     private static string Describe(Choice choice) => choice.Kind switch
     {
-        ChoiceKind.Step => $"step {choice.Value + 1} of {choice.Bound} possible next steps",
+        ChoiceKind.Step => $"task {choice.Value + 1} of {choice.Bound} that could run next",
         ChoiceKind.Latency => $"message latency {choice.Value + 1} of {choice.Bound} possible latencies",
         ChoiceKind.Entropy => $"a random number generated by the code: {choice.Value} of {choice.Bound}",
         _ => $"{choice.Site}: {choice.Value} of {choice.Bound}",

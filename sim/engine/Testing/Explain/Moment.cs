@@ -42,6 +42,13 @@ internal sealed record Moment
     /// <summary>The index among the moments, from 0.</summary>
     public int Id { get; init; }
 
+    /// <summary>The number of the step of the trace that it belongs to; 0 if the trace omits it.</summary>
+    public int Step { get; init; }
+
+    /// <summary>The <see cref="LogPlace.Order"/> of its event.</summary>
+    [JsonIgnore]
+    public int Order { get; init; }
+
     /// <summary>The kind of moment.</summary>
     public required MomentKind Kind { get; init; }
 
@@ -72,6 +79,9 @@ internal sealed record Moment
     /// <summary>The ID of the message; −1 for none.</summary>
     public int Message { get; init; } = -1;
 
+    /// <summary>The moment that sent what this moment receives, if both are steps; −1 for none.</summary>
+    public int Source { get; init; } = -1;
+
     /// <summary>The index of the fault; −1 for none.</summary>
     public int Fault { get; init; } = -1;
 
@@ -94,6 +104,7 @@ internal sealed record Moment
         Kind = kind,
         Lane = lane,
         Text = text,
+        Order = place.Order,
         Seq = place.Seq,
         Ms = place.At.TotalMilliseconds,
         Choices = place.Choices,

@@ -11,8 +11,14 @@ internal sealed record PageData
     /// <summary>The length at which texts are truncated. A replay shows them in full.</summary>
     private const int MaxText = 240;
 
-    /// <summary>The name of the test; empty for a workload of Vigil's own simulation.</summary>
+    /// <summary>The name of the test; empty for Vigil's own suites.</summary>
     public string Test { get; init; } = "";
+
+    /// <summary>The suite and its scope; empty for a test.</summary>
+    public string Suite { get; init; } = "";
+
+    /// <summary>The bounds of a search of all states; empty for other searches.</summary>
+    public string Bounds { get; init; } = "";
 
     /// <summary>The broken laws, in order of occurrence; empty when all held.</summary>
     public IReadOnlyList<PageViolation> Violations { get; init; } = [];
@@ -20,7 +26,7 @@ internal sealed record PageData
     /// <summary>The command that replays the execution; empty when there is none.</summary>
     public string Command { get; init; } = "";
 
-    /// <summary>The seed of the original execution, before shrinking.</summary>
+    /// <summary>The seed of the original execution, before shrinking; empty if the search has none.</summary>
     public string Seed { get; init; } = "";
 
     /// <summary>The strategy that made the choices.</summary>
@@ -50,21 +56,22 @@ internal sealed record PageData
     /// <summary>The moment at which the first violation became visible; −1 for none.</summary>
     public required int Target { get; init; }
 
-    /// <summary>The lines of the story, each with the first moment that it describes.</summary>
+    /// <summary>The steps of the trace, each with the first moment that it describes.</summary>
     public required IReadOnlyList<PageLine> Story { get; init; }
 
     /// <summary>The faults that affect processes for some time.</summary>
     public IReadOnlyList<PageFault> Faults { get; init; } = [];
 
-    /// <summary>Further panels, such as those of Vigil's store; null for none.</summary>
+    /// <summary>Further panels, such as those of Vigil's store.</summary>
     [JsonIgnore]
-    public IPanels? Panels { get; init; }
+    public IReadOnlyList<IPanels> Panels { get; init; } = [];
 
-    /// <summary>The data of <see cref="Panels"/>, which is written with all members of its class.</summary>
-    public object? PanelData => Panels;
+    /// <summary>The data of <see cref="Panels"/> by name. Each is written with all members of its class.</summary>
+    public IReadOnlyDictionary<string, object> PanelData =>
+        Panels.ToDictionary(static panels => panels.Name, static object (panels) => panels);
 
-    /// <summary>The choice that caused the violation; null when not requested.</summary>
-    public required PageCause? Cause { get; init; }
+    /// <summary>The search for the choice that decides the violation; null when not requested.</summary>
+    public PageCause? Cause { get; init; }
 
     /// <summary>Truncates a long text.</summary>
     public static string Cut(string text) => text.Length <= MaxText ? text : text[..MaxText] + " …";
@@ -73,7 +80,10 @@ internal sealed record PageData
 /// <summary>Panels that a simulation adds to the page.</summary>
 internal interface IPanels
 {
-    /// <summary>The script that adds them to the list <c>panels</c>; their data are <c>data.panelData</c>.</summary>
+    /// <summary>The name of their data in <c>data.panelData</c>.</summary>
+    string Name { get; }
+
+    /// <summary>The script that adds them to the list <c>panels</c>.</summary>
     string Script { get; }
 
     /// <summary>Their style sheet.</summary>
@@ -92,13 +102,13 @@ internal sealed record PageViolation(string Law, string Guarantee, string Messag
 /// <param name="Label">The name to display.</param>
 internal sealed record PageLane(string Name, string Label);
 
-/// <summary>A line of the story.</summary>
+/// <summary>A step of the trace.</summary>
 /// <param name="Number">Its number, from 1.</param>
 /// <param name="Who">Whose line it is.</param>
 /// <param name="What">What happened.</param>
-/// <param name="IsBroken">True when a violation refers to it.</param>
+/// <param name="IsMarked">Whether the printed trace marks it.</param>
 /// <param name="Moment">The moment that the line describes.</param>
-internal sealed record PageLine(int Number, string Who, string What, bool IsBroken, int Moment);
+internal sealed record PageLine(int Number, string Who, string What, bool IsMarked, int Moment);
 
 /// <summary>A fault and the processes that it affects.</summary>
 /// <param name="Effect">The effect on them.</param>
@@ -109,11 +119,11 @@ internal sealed record PageLine(int Number, string Who, string What, bool IsBrok
 internal sealed record PageFault(string Effect, string Text, IReadOnlyList<string> Lanes, int From, int To);
 
 /// <summary>The ranking of causes, for a chart.</summary>
-/// <param name="Points">The measurements, ordered by prefix length.</param>
+/// <param name="Points">The measurements, ordered by prefix length; empty if no choice decides the failure.</param>
 /// <param name="Moments">The moment at the end of each prefix.</param>
 /// <param name="From">The index of the measurement before the largest increase.</param>
 /// <param name="To">The index of the measurement after it.</param>
-/// <param name="Moment">The moment that caused it; −1 for none.</param>
+/// <param name="Moment">The moment that the deciding choice leads to; −1 for none.</param>
 /// <param name="Text">A description.</param>
 internal sealed record PageCause(
     IReadOnlyList<CausePoint> Points, IReadOnlyList<int> Moments, int From, int To, int Moment, string Text);

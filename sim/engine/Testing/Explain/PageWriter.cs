@@ -28,9 +28,10 @@ internal static class PageWriter
     {
         var mine = typeof(PageWriter).Assembly;
         var script = Read(mine, "elements.js", "model.js", "lanes.js", "story.js", "cause.js")
-            + data.Panels?.Script + Read(mine, "page.js");
+            + string.Concat(data.Panels.Select(static panels => panels.Script)) + Read(mine, "page.js");
+        var style = Read(mine, "page.css") + string.Concat(data.Panels.Select(static panels => panels.Style));
         return Read(mine, "page.html")
-            .Replace("/*STYLE*/", Read(mine, "page.css") + data.Panels?.Style, StringComparison.Ordinal)
+            .Replace("/*STYLE*/", style, StringComparison.Ordinal)
             .Replace("/*SCRIPT*/", script, StringComparison.Ordinal)
             .Replace("/*DATA*/", JsonSerializer.Serialize(data, Json), StringComparison.Ordinal);
     }

@@ -8,34 +8,41 @@ internal static class TestPage
     /// <summary>Creates the data of a page.</summary>
     /// <param name="failure">The failure. Of a long story, the end is shown.</param>
     /// <param name="cause">The ranking of causes; null for none.</param>
-    public static PageData Of(SimulationFailure failure, CauseReport? cause = null) =>
-        Of(failure.Lines, failure.Message, failure.Schedule.Choices, cause) with
+    public static PageData Of(SimulationFailure failure, CauseReport? cause = null)
+    {
+        var (lines, choices) = (failure.Lines, failure.Schedule.Choices);
+        var steps = lines.SkipLast(1).Select(static (line, index) => TraceStep.Of(line, line.IsOfSearch, index))
+            .Append(TraceStep.Of(lines[^1] with { What = failure.Message }, isMarked: true, lines.Count - 1));
+        var page = Of(lines, [.. steps], failure.Message, choices.Count);
+        return page with
         {
             Test = failure.Schedule.Test.Length > 0 ? failure.Schedule.Test : "The test",
             Command = failure.Commands is [var first, ..] ? first : "",
             Seed = $"0x{failure.Seed:x}",
             Strategy = failure.Schedule.Strategy,
             Hash = $"0x{failure.Schedule.Hash:x16}",
+            Cause = cause?.ToPage("The test fails", choices, page.Moments),
         };
+    }
 
-    /// <summary>Creates the data of a page from a trace, without the command, seed, strategy and hash.</summary>
-    /// <param name="lines">The trace. Its last line is the result.</param>
+    /// <summary>Creates the data of a page from events, without the command, seed, strategy, hash and cause.</summary>
+    /// <param name="lines">The events. The last one is the result.</param>
+    /// <param name="steps">The steps of the printed trace.</param>
     /// <param name="message">The failure; null if the execution passed.</param>
-    /// <param name="choices">The choices of the execution.</param>
-    /// <param name="cause">The ranking of causes; null for none.</param>
+    /// <param name="choices">The number of choices of the execution.</param>
     public static PageData Of(
-        IReadOnlyList<TraceLine> lines, string? message, IReadOnlyList<Choice> choices, CauseReport? cause)
+        IReadOnlyList<TraceLine> lines, IReadOnlyList<TraceStep> steps, string? message, int choices)
     {
-        var all = lines.SkipLast(1).Index().SelectMany(static one => MomentsOf(one.Item, one.Index))
-            .OrderBy(static one => one.Order).Select(static one => one.Moment).ToList();
+        var all = lines.SkipLast(1).SelectMany(MomentsOf).OrderBy(static moment => moment.Order).ToList();
         all.Add(new Moment
         {
             Kind = MomentKind.Note,
             Lane = "",
             Text = message ?? lines[^1].What,
+            Order = int.MaxValue,
             Seq = lines.Count - 1,
             Ms = lines[^1].At?.TotalMilliseconds ?? 0,
-            Choices = choices.Count,
+            Choices = choices,
             IsBroken = message is not null,
         });
 
@@ -48,26 +55,37 @@ internal static class TestPage
             }
         }
 
+        // A message is two moments. Its step is the moment at the place of its line.
+        var kept = all.TakeLast(PageData.MaxMoments).Select(static (moment, id) => moment with { Id = id }).ToList();
+        var momentOf = kept.GroupBy(static moment => (int)moment.Seq).ToDictionary(
+            static line => line.Key,
+            line => (line.FirstOrDefault(moment => moment.Order == lines[line.Key].Place.Order) ?? line.Last()).Id);
+        var stepOf = steps.Index().ToDictionary(static step => step.Item.Event, static step => step.Index + 1);
+
         // Machines and threads of a test may share memory, so every moment can be a cause.
         Moment[] moments =
         [
-            .. all.TakeLast(PageData.MaxMoments).Select(static (moment, id) =>
-                moment with { Id = id, Text = PageData.Cut(moment.Text), IsCausal = true }),
+            .. kept.Select(moment => moment with
+            {
+                Step = stepOf.GetValueOrDefault((int)moment.Seq),
+                Source = momentOf.GetValueOrDefault(lines[(int)moment.Seq].Source ?? -1, -1),
+                Text = PageData.Cut(moment.Text),
+                IsCausal = true,
+            }),
         ];
         return new PageData
         {
             Violations = message is null ? [] : [new PageViolation("", "", message, 1)],
-            Choices = choices.Count,
+            Choices = choices,
             Lanes = [.. OrderLanes(moments).Select(static lane => new PageLane(lane, lane))],
             Moments = moments,
             LeftOut = all.Count - moments.Length,
-            Target = moments.Length - 1,
+            Target = message is null ? -1 : moments.Length - 1,
             Story =
             [
-                .. moments.GroupBy(static moment => (int)moment.Seq).OrderBy(static line => line.Key)
-                    .Select(line => ToPage(lines[line.Key], line.Key + 1, line.Last())),
+                .. steps.Where(step => momentOf.ContainsKey(step.Event)).Select(step => new PageLine(
+                    stepOf[step.Event], step.Who, PageData.Cut(step.What), step.IsMarked, momentOf[step.Event])),
             ],
-            Cause = cause?.ToPage("The test fails", choices, moments),
         };
     }
 
@@ -76,11 +94,8 @@ internal static class TestPage
         .GroupBy(static lane => string.Concat(lane.Where(static letter => !char.IsAsciiDigit(letter))))
         .SelectMany(static kind => kind.Order(StringComparer.Ordinal).OrderBy(static lane => lane.Length));
 
-    private static PageLine ToPage(TraceLine line, int number, Moment moment) =>
-        new(number, line.Who, moment.IsBroken ? moment.Text : PageData.Cut(line.What), moment.IsBroken, moment.Id);
-
     /// <summary>A line is one moment; a message is two, unless it is still in flight.</summary>
-    private static IEnumerable<(int Order, Moment Moment)> MomentsOf(TraceLine line, int number)
+    private static IEnumerable<Moment> MomentsOf(TraceLine line, int number)
     {
         if (line.Message is not var (message, words))
         {
@@ -96,7 +111,7 @@ internal static class TestPage
             yield return At(ended, message.IsLost ? MomentKind.Lost : MomentKind.Arrive, message.To, words, message.Id);
         }
 
-        (int, Moment) At(LogPlace place, MomentKind kind, string lane, string text, int id = -1) =>
-            (place.Order, Moment.At(place, kind, lane, text) with { Seq = number, Message = id });
+        Moment At(LogPlace place, MomentKind kind, string lane, string text, int id = -1) =>
+            Moment.At(place, kind, lane, text) with { Seq = number, Message = id };
     }
 }

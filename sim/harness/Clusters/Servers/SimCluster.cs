@@ -41,6 +41,10 @@ internal sealed class SimCluster : IServers
         }
 
         _members.ForEach(static member => member.Start());
+        if (network.Log is { Facts: not null } log)
+        {
+            scheduler.OnStep += NodeState.Record(_members, log);
+        }
     }
 
     /// <summary>The ID that the initial members give their cluster; 0 for an in-memory server.</summary>

@@ -121,7 +121,7 @@ internal sealed class ClientSpace : ScopeSpace<ClientState, ClientAction>
     public override ClientState Next(in ClientState state, ClientAction action, StateTrace? trace)
     {
         var next = state;
-        var lines = trace is null ? null : new ClientTrace(trace, _scope, _messages);
+        var lines = trace is null ? null : new ClientTrace(trace, _scope, _messages, _oracle);
         Reached |= SituationOf(state, action);
         Consume(ref next, action);
         switch (action.Kind)
@@ -244,6 +244,7 @@ internal sealed class ClientSpace : ScopeSpace<ClientState, ClientAction>
     {
         trace?.AddMemberInput(member, input, ViewOf(state, member).History);
         (state.Members[(int)member], var responses) = _member.Step(state.Members[(int)member], input);
+        trace?.Observe(ViewOf(state, Leader).History);
         Reached |= ViewOf(state, member).Situations;
         foreach (var response in responses)
         {
@@ -254,7 +255,7 @@ internal sealed class ClientSpace : ScopeSpace<ClientState, ClientAction>
 
     private void StepClient(ref ClientState state, ClientAction input, ClientTrace? trace)
     {
-        trace?.AddClientInput(input);
+        trace?.AddClientInput(input, state);
         (state.Client, var outputs) = _client.Step(state.Client, input);
         Reached |= _client[state.Client].Situations;
         foreach (var output in outputs)
@@ -272,6 +273,7 @@ internal sealed class ClientSpace : ScopeSpace<ClientState, ClientAction>
                     break;
                 default:
                     Reached |= Check(ref state, output);
+                    trace?.Observe(new WatchFact.Accepted());
                     break;
             }
         }

@@ -1,3 +1,4 @@
+using Vigil.Model;
 using Vigil.Sim.Engine;
 using Vigil.Sim.Harness;
 using static Vigil.Sim.ModelChecker.ClientActionKind;
@@ -5,59 +6,116 @@ using static Vigil.Sim.ModelChecker.ClientActionKind;
 namespace Vigil.Sim.ModelChecker;
 
 /// <summary>Describes the actions of a client and its members in a trace.</summary>
-internal sealed class ClientTrace(StateTrace trace, ClientScope scope, MessageTable messages)
+internal sealed class ClientTrace(StateTrace trace, ClientScope scope, MessageTable messages, ConsumerOracle oracle)
 {
+    /// <inheritdoc cref="StateTrace.Observe"/>
+    public void Observe(object fact) => trace.Observe(fact);
+
     /// <summary>Adds an input of a member that has a history before the input.</summary>
-    public void AddMemberInput(MemberRole member, ClientAction input, ModelHistory history) =>
-        trace.Add(NameOf(member), input.Kind switch
+    public void AddMemberInput(MemberRole member, ClientAction input, ModelHistory history)
+    {
+        trace.Add(NameOf(member), DescribeMemberInput(input, history));
+        if (input.Kind == Serve)
         {
-            Write => $"applies {history.After((WriteKind)input.Argument).DescribeLastWrite()}",
-            Compact => $"compacts at revision {input.Argument}",
-            Serve => $"receives {OnCall(input.Argument, input.Target)}",
-            RunSender => $"runs the sender of call {input.Target}",
-            Tick => $"the interval of progress notifications passes on call {input.Target}",
-            Reset => TraceLine.Fault + (ResetKind)input.Target switch
-            {
-                ResetKind.CopyBack => $"starts with its directory of revision {input.Argument}",
-                ResetKind.Force => $"forces a new cluster at revision {input.Argument}",
-                _ => $"restores a backup of revision {input.Argument}",
-            },
-            Break => $"ends the session of call {input.Target}",
-            _ => throw new ArgumentOutOfRangeException(nameof(input)),
-        });
+            trace.Receive(RequestsOf(input.Target));
+        }
+    }
 
     /// <summary>Adds a response that a member sends.</summary>
-    public void AddResponse(MemberRole member, int call, int message) =>
+    public void AddResponse(MemberRole member, int call, int message)
+    {
         trace.Add(NameOf(member), $"sends {OnCall(message, call)}");
+        trace.Send(ResponsesOf(call));
+    }
 
-    /// <summary>Adds an input of the client or a consumer.</summary>
-    public void AddClientInput(ClientAction input) => trace.Add(
-        input.Kind is Deliver or Break or FireTimer ? "client" : $"consumer {input.Target}",
-        input.Kind switch
+    /// <summary>Adds an input of the client or a consumer. The oracle has already recorded it in the state.</summary>
+    public void AddClientInput(ClientAction input, in ClientState state)
+    {
+        var who = input.Kind is Deliver or Break or FireTimer ? "client" : $"consumer {input.Target}";
+        trace.Add(who, DescribeClientInput(input));
+        if (input.Kind == Deliver)
         {
-            Deliver => $"receives {OnCall(input.Argument, input.Target)}",
-            Break => $"{TraceLine.Fault}call {input.Target} breaks",
-            FireTimer => "ends its backoff",
-            Watch => (scope.Consumers[input.Target] with { StartRevision = input.Argument }).Describe(),
-            Pull => "asks for the next response",
-            RequestProgress => "requests progress",
-            Cancel => "cancels its watch",
-            Crash => $"{TraceLine.Fault}crashes, and restarts from its saved position",
-            _ => throw new ArgumentOutOfRangeException(nameof(input)),
-        });
+            trace.Receive(ResponsesOf(input.Target));
+        }
+
+        if (input.Kind is Cancel or Crash)
+        {
+            Observe(new WatchFact.Stopped(input.Target, input.Kind == Crash ? "crashes" : "cancels"));
+        }
+
+        if (input.Kind is Watch or Crash)
+        {
+            var request = scope.Consumers[input.Target] with { StartRevision = state.Consumers[input.Target].Next };
+            Observe(new WatchFact.Started(input.Target, who, request));
+        }
+    }
 
     /// <summary>Adds an output of the client.</summary>
-    public void AddClientOutput(ClientOutput output) => trace.Add(
-        output.Kind is ClientOutputKind.Sent or ClientOutputKind.Closed ? "client" : $"consumer {output.Target}",
-        output.Kind switch
+    public void AddClientOutput(ClientOutput output)
+    {
+        var (kind, target, argument) = output;
+        switch (kind)
         {
-            ClientOutputKind.Sent => $"sends {OnCall(output.Argument, output.Target)}",
-            ClientOutputKind.Closed => $"closes call {output.Target}",
-            ClientOutputKind.Received => $"gets {Describe(output.Argument)}",
-            ClientOutputKind.Compacted => $"gets the compaction error for revision {output.Argument}",
-            ClientOutputKind.WasReset => "gets the error that the store was reset",
-            _ => throw new ArgumentOutOfRangeException(nameof(output)),
-        });
+            case ClientOutputKind.Sent:
+                trace.Add("client", $"sends {OnCall(argument, target)}");
+                trace.Send(RequestsOf(target));
+                break;
+            case ClientOutputKind.Closed:
+                trace.Add("client", $"closes call {target}");
+                trace.Drop(RequestsOf(target));
+                trace.Drop(ResponsesOf(target));
+                break;
+            case ClientOutputKind.WasReset:
+                Add("the error that the store was reset", new WatchResponse.Canceled(0, "the store was reset"));
+                break;
+            case ClientOutputKind.Compacted:
+                Add($"the compaction error for revision {argument}", oracle.ResponseOf(output));
+                break;
+            default:
+                Add(Describe(argument), oracle.ResponseOf(output));
+                break;
+        }
+
+        void Add(string text, WatchResponse response)
+        {
+            trace.Add($"consumer {target}", $"gets {text}");
+            Observe(new WatchFact.Delivered(response with { WatchId = target }));
+        }
+    }
+
+    private static string RequestsOf(int call) => $"requests {call}";
+
+    private static string ResponsesOf(int call) => $"responses {call}";
+
+    private string DescribeMemberInput(ClientAction input, ModelHistory history) => input.Kind switch
+    {
+        Write => $"applies {history.After((WriteKind)input.Argument).DescribeLastWrite()}",
+        Compact => $"compacts at revision {input.Argument}",
+        Serve => $"receives {OnCall(input.Argument, input.Target)}",
+        RunSender => $"runs the sender of call {input.Target}",
+        Tick => $"the interval of progress notifications passes on call {input.Target}",
+        Reset => TraceLine.Fault + (ResetKind)input.Target switch
+        {
+            ResetKind.CopyBack => $"starts with its directory of revision {input.Argument}",
+            ResetKind.Force => $"forces a new cluster at revision {input.Argument}",
+            _ => $"restores a backup of revision {input.Argument}",
+        },
+        Break => $"ends the session of call {input.Target}",
+        _ => throw new ArgumentOutOfRangeException(nameof(input)),
+    };
+
+    private string DescribeClientInput(ClientAction input) => input.Kind switch
+    {
+        Deliver => $"receives {OnCall(input.Argument, input.Target)}",
+        Break => $"{TraceLine.Fault}call {input.Target} breaks",
+        FireTimer => "ends its backoff",
+        Watch => (scope.Consumers[input.Target] with { StartRevision = input.Argument }).Describe(),
+        Pull => "asks for the next response",
+        RequestProgress => "requests progress",
+        Cancel => "cancels its watch",
+        Crash => $"{TraceLine.Fault}crashes, and restarts from its saved position",
+        _ => throw new ArgumentOutOfRangeException(nameof(input)),
+    };
 
     private string NameOf(MemberRole member) =>
         !scope.HasFollower ? "member" : member == MemberRole.Leader ? "leader" : "follower";

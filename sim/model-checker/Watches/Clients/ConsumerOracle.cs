@@ -125,7 +125,8 @@ internal sealed class ConsumerOracle(ClientScope scope, MessageTable messages)
         }
     }
 
-    private WatchResponse ResponseOf(ClientOutput output)
+    /// <summary>Converts a response or the compaction error to the model's type.</summary>
+    public WatchResponse ResponseOf(ClientOutput output)
     {
         if (output.Kind == ClientOutputKind.Compacted)
         {

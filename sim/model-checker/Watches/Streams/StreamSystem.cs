@@ -95,6 +95,10 @@ internal sealed class StreamSystem : IResponseMemory
         Preempt(preemption);
         var id = _stream.Create(request.ToCore());
         Require(id == _checker.Create(request, revisionBefore), Law.Compatible, "Create returns a wrong ID.");
+        if (id is { } created)
+        {
+            _world.Log.Observe?.Invoke(new WatchFact.Started(created, "reader", request));
+        }
     });
 
     public void Cancel(long id) => Step(() =>
@@ -136,6 +140,7 @@ internal sealed class StreamSystem : IResponseMemory
     private void Step(Action call)
     {
         call();
+        _world.Log.Observe?.Invoke(Model.History);
         if (_waiting is { IsCompleted: false })
         {
             CheckAtRest();
@@ -165,10 +170,12 @@ internal sealed class StreamSystem : IResponseMemory
         {
             write("reader", $"gets {response}");
             Reach(SituationOf(response));
+            _world.Log.Observe?.Invoke(new WatchFact.Delivered(response));
         }
 
         var isBuffered = response is Events { Items: [.., var last] } && last.Revision == _bufferedRevision;
         _checker.Check(isBuffered ? response.From(EventSource.Writes) : response);
+        _world.Log.Observe?.Invoke(new WatchFact.Accepted());
         _bufferedRevision = response is Progress ? _bufferedRevision : 0;
     }
 

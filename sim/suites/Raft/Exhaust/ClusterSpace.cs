@@ -1,5 +1,6 @@
 using Vigil.Raft;
 using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.ModelChecker;
 
 namespace Vigil.Sim.Suites;
@@ -63,7 +64,11 @@ internal sealed class ClusterSpace(SmallScope scope) : ScopeSpace<ClusterState, 
     {
         var (input, source) = action;
         var isLost = IsLost(state, input);
-        trace?.Add(input.Event.IsOfNetwork ? "network" : $"n{input.Event.Node}", Describe(input, isLost));
+        if (trace is not null)
+        {
+            AddInput(trace, state, input, isLost);
+        }
+
         var next = input.Event.Kind == SmallKind.Arrive
             ? state with { Flights = [.. state.Flights.AsSpan(0, source), .. state.Flights.AsSpan(source + 1)] }
             : state with { Lanes = Replace(state.Lanes, source, (byte)(state.Lanes[source] + 1)) };
@@ -76,8 +81,8 @@ internal sealed class ClusterSpace(SmallScope scope) : ScopeSpace<ClusterState, 
         return input.Event.Kind switch
         {
             SmallKind.Cut or SmallKind.Heal => next with { IsCut = input.Event.Kind == SmallKind.Cut },
-            SmallKind.Read => StepNode(BeginRead(next, input.Event.Argument), input),
-            _ => StepNode(next, input),
+            SmallKind.Read => StepNode(BeginRead(next, input.Event.Argument), input, trace),
+            _ => StepNode(next, input, trace),
         };
     }
 
@@ -87,7 +92,7 @@ internal sealed class ClusterSpace(SmallScope scope) : ScopeSpace<ClusterState, 
         var machines = new List<SmallMachine>();
         for (var node = 1; node <= scope.Nodes; node++)
         {
-            machines.Add(((NodeActor)ComponentOf(state, node).Rebuild(state.Nodes[node - 1])).Machine);
+            machines.Add(Rebuild(state, node));
         }
 
         ThrowIfViolated(SmallEnd.Converge(machines));
@@ -128,18 +133,20 @@ internal sealed class ClusterSpace(SmallScope scope) : ScopeSpace<ClusterState, 
         return state with { Floors = Replace(state.Floors, number - 1, (byte)committed) };
     }
 
-    private ClusterState StepNode(ClusterState state, NodeInput input)
+    private ClusterState StepNode(ClusterState state, NodeInput input, StateTrace? trace)
     {
         var node = input.Event.Node;
         var (after, outputs) = ComponentOf(state, node).Step(state.Nodes[node - 1], input);
         state = state with { Nodes = Replace(state.Nodes, node - 1, after) };
         Reached |= input.Crash.Outcome > 0 ? Situations.Crash : Situations.None;
+        trace?.Observe(StateOf(state, node));
         CheckNode(state, node);
         foreach (var output in outputs)
         {
             if (output.Sent is { } message)
             {
                 state = state with { Flights = _messages.Insert(state.Flights, message) };
+                trace?.Send(message);
             }
             else if (output.Read is { } read)
             {
@@ -183,6 +190,25 @@ internal sealed class ClusterSpace(SmallScope scope) : ScopeSpace<ClusterState, 
         return state.IsCut && input.Event.Kind == SmallKind.Arrive
             && (_messages[input.Message].From == cut || _messages[input.Message].To == cut);
     }
+
+    private void AddInput(StateTrace trace, in ClusterState state, NodeInput input, bool isLost)
+    {
+        for (var node = 1; trace.Steps == 1 && node <= scope.Nodes; node++)
+        {
+            trace.Observe(StateOf(state, node));
+        }
+
+        trace.Add(input.Event.IsOfNetwork ? "network" : $"n{input.Event.Node}", Describe(input, isLost));
+        if (input.Event.Kind == SmallKind.Arrive)
+        {
+            trace.Receive(input.Message);
+        }
+    }
+
+    private NodeState StateOf(in ClusterState state, int node) => NodeState.Of((ulong)node, Rebuild(state, node).Node);
+
+    private SmallMachine Rebuild(in ClusterState state, int node) =>
+        ((NodeActor)ComponentOf(state, node).Rebuild(state.Nodes[node - 1])).Machine;
 
     private string Describe(NodeInput input, bool isLost)
     {

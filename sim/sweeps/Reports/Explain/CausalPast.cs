@@ -13,12 +13,11 @@ namespace Vigil.Sim.Sweeps;
 /// </remarks>
 internal static class CausalPast
 {
-    /// <summary>
-    /// Marks the moments that happened before the first violation; all of them if it has no specific moment.
-    /// </summary>
-    public static IReadOnlyList<Moment> Mark(IReadOnlyList<Moment> moments, ExecutionReport report)
+    /// <summary>Marks the moments that happened before the first violation; all moments if there is none.</summary>
+    public static IReadOnlyList<Moment> Mark(IReadOnlyList<Moment> moments, ExecutionReport report, int target)
     {
-        var target = Target(moments, report);
+        // A check inside the execution can look at all processes.
+        var isOfAll = target >= 0 && moments[target].Kind == MomentKind.Note;
         var isCausal = new bool[moments.Count];
         var lanes = new SortedSet<string>(StringComparer.Ordinal);
         var messages = new HashSet<int>();
@@ -28,7 +27,7 @@ internal static class CausalPast
             var touches = moment.Fault >= 0 && report.History.Faults[moment.Fault].Processes.Any(lanes.Contains);
             var isSource = moment.Kind == MomentKind.Send && messages.Contains(moment.Message);
             var isHere = moment.Kind != MomentKind.Lost && moment.Fault < 0 && lanes.Contains(moment.Lane);
-            isCausal[i] = i == target || touches || isSource || isHere;
+            isCausal[i] = i == target || isOfAll || touches || isSource || isHere;
             if (isCausal[i] && moment.Fault < 0)
             {
                 lanes.Add(moment.Lane);
@@ -43,43 +42,28 @@ internal static class CausalPast
         return [.. moments.Select((moment, i) => moment with { IsCausal = target < 0 || isCausal[i] })];
     }
 
-    /// <summary>
-    /// The index of the moment at which the first violation became visible; −1 if only the whole execution shows it.
-    /// </summary>
-    public static int Target(IReadOnlyList<Moment> moments, ExecutionReport report)
+    /// <summary>The index of the moment at which the first violation became visible; −1 if there is none.</summary>
+    public static int Target(IReadOnlyList<Moment> moments, ExecutionReport report, IReadOnlyList<TraceStep> trace)
     {
-        if (report.Holds)
+        if (report.Violations is not [var violation, ..])
         {
             return -1;
         }
 
-        var violation = report.Violations[0];
-        return violation switch
+        var observed = violation switch
         {
-            { Watch: { } watch, Seq: { } seq } => Last(moments, moment => moment.WatchId == watch && moment.Seq == seq),
-
-            // No delivery skipped the missing event, so the write itself is the deciding moment.
-            { Watch: not null, Revision: { } missing } =>
-                Last(moments, moment => moment.Kind == MomentKind.Write && moment.Revision == missing),
-            { Watch: { } watch } => Last(moments, moment => moment.WatchId == watch),
-            { Operations.Count: > 0 } => Last(moments, moment => IsEnd(moment, violation)),
-            _ => -1,
+            { Watch: { } watch, Seq: { } seq } => moments.LastOrDefault(one => one.WatchId == watch && one.Seq == seq),
+            { Watch: null } => moments.LastOrDefault(one =>
+                one.Kind is MomentKind.Call or MomentKind.Answer && violation.Operations.Contains(one.Operation)),
+            _ => null,
         };
-    }
-
-    private static bool IsEnd(Moment moment, Violation violation) =>
-        moment.Kind is MomentKind.Call or MomentKind.Answer && violation.Operations.Contains(moment.Operation);
-
-    private static int Last(IReadOnlyList<Moment> moments, Func<Moment, bool> matches)
-    {
-        for (var i = moments.Count - 1; i >= 0; i--)
+        if (observed is not null)
         {
-            if (matches(moments[i]))
-            {
-                return i;
-            }
+            return observed.Id;
         }
 
-        return -1;
+        var step = trace.FirstOrDefault(one => HistoryTrace.IsCheckOf(violation, one))
+            ?? trace.Last(static one => one.IsMarked);
+        return Timeline.FindMoment(moments, step).Id;
     }
 }

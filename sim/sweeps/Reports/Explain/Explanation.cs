@@ -1,4 +1,3 @@
-using Vigil.Model;
 using Vigil.Sim.Engine;
 using Vigil.Sim.Harness;
 using Vigil.Sim.Suites;
@@ -25,61 +24,81 @@ internal static class Explanation
     public static PageData Of(Schedule schedule, string command, bool ranksCauses, Action<int, int>? onProgress = null)
     {
         var run = schedule.Run(keepsTrace: true);
-        var cause = ranksCauses && !run.Holds ? RankCauses(schedule, onProgress) : null;
         var page = run is { Report: ExecutionReport report, Messages: { } log }
-            ? OfHistory(schedule, report, log, cause)
-            : OfEvents(run, cause);
+            ? OfHistory(run, report, log)
+            : OfEvents(run);
+        var facts = Place(run.Facts, page.Moments).ToList();
+        IPanels?[] panels = [.. page.Panels, PathHistory.Of(facts, run.Failure?.Law), NodePanels.Of(facts)];
         var failureFirst = run.Findings.OrderBy(finding => !run.Setup.Counts(finding.Law));
+        var isOfStates = run.Setup.Suite is StateSuite;
+
+        // A counterexample is a shortest path, so each of its actions is needed, and none is the cause.
+        var cause = ranksCauses && !run.Holds && !isOfStates ? RankCauses(schedule, onProgress) : null;
         return page with
         {
             Violations = [.. failureFirst.CountBy(static finding => finding).Take(MaxViolations).Select(ToPage)],
+            Panels = [.. panels.OfType<IPanels>()],
+            Cause = cause?.ToPage($"{schedule.Law} is violated", schedule.Choices, page.Moments),
             Command = command,
-            Seed = $"0x{schedule.Seed:x}",
+            Suite = $"{schedule.Suite} {schedule.Scope}".TrimEnd(),
+            Bounds = isOfStates ? StateSuite.FindScope(schedule.Scope)?.Bounds ?? "" : "",
+            Seed = isOfStates ? "" : $"0x{schedule.Seed:x}",
             Strategy = schedule.Strategy,
             Mutant = schedule.Mutant,
             Hash = $"0x{schedule.Hash:x16}",
         };
     }
 
-    private static PageData OfEvents(SuiteRun run, CauseReport? cause)
-    {
-        var events = run.Holds ? [.. run.Events, new TraceLine(At: null, "", "All properties passed.")] : run.Events;
-        return TestPage.Of(events, run.Failure?.ToString(), run.Choices, cause) with
-        {
-            Test = $"The suite {run.Setup.Suite}",
-        };
-    }
+    private static PageData OfEvents(SuiteRun run) => TestPage.Of(
+        run.Holds ? [.. run.Events, new TraceLine(At: null, "", "All properties passed.")] : run.Events,
+        run.Trace,
+        run.Holds ? null : $"{run.Failure ?? run.Findings[0]}",
+        run.Choices.Count);
 
-    private static PageData OfHistory(Schedule schedule, ExecutionReport report, MessageLog log, CauseReport? cause)
+    private static PageData OfHistory(SuiteRun run, ExecutionReport report, MessageLog log)
     {
-        var keys = new KeySpace(report.History, report.Order);
-        var moments = Timeline.Of(report, log, keys);
-        var target = CausalPast.Target(moments, report);
-        var kept = Keep(moments, target);
+        var (history, keys) = (report.History, new KeySpace(report.History, report.Order));
+        var moments = Timeline.Of(report, log, keys, run.Trace);
+        var kept = Keep(moments, CausalPast.Target(moments, report, run.Trace));
         var momentOf = MomentsOf(kept);
+        var watches = history.Watches.Select(watch =>
+            new WatchComparison(watch, report.Order, report.Violations, history.Converged, momentOf)
+                .Compare(Timeline.LaneOf(watch.Client)));
         return new PageData
         {
-            Choices = schedule.Choices.Count,
-            Lanes = LanesOf(report.History, kept, ServerNames.First(report.Workload.World)),
+            Choices = run.Choices.Count,
+            Lanes = LanesOf(history, kept, ServerNames.First(report.Workload.World)),
             Keys = keys.All,
             Moments = [.. kept.Select(moment => moment with { Text = PageData.Cut(moment.Text) })],
             LeftOut = moments.Count - kept.Count,
-            Target = CausalPast.Target(kept, report),
+            Target = CausalPast.Target(kept, report, run.Trace),
             Story =
             [
-                .. HistoryTrace.Lines(report).Select(
-                    line => new PageLine(line.Number, line.Who, line.What, line.IsMarked, MomentOf(line))),
+                .. run.Trace.Select((step, index) =>
+                    new PageLine(index + 1, step.Who, step.What, step.IsMarked, Timeline.FindMoment(kept, step).Id)),
             ],
-            Faults = FaultsOf(report.History, momentOf, kept.Count),
-            Panels = new StorePanels(
-                report.Order is not null,
-                RevisionsOf(report, kept),
-                [.. report.History.Watches.Select(watch => WatchComparison.Of(report, watch, momentOf))]),
-            Cause = cause?.ToPage($"{schedule.Law} is violated", schedule.Choices, kept),
+            Faults = FaultsOf(history, momentOf, kept.Count),
+            Panels = [new StorePanels(report.Order is not null, RevisionsOf(report, kept), [.. watches])],
         };
+    }
 
-        // A note has the number of the record before it, and there may be none.
-        int MomentOf(HistoryLine line) => momentOf.LastOrDefault(moment => moment.Key <= line.Seq).Value;
+    /// <summary>Gives each fact the first moment at which it holds. Facts after the last moment are omitted.</summary>
+    private static IEnumerable<(int Moment, object Fact)> Place(
+        IReadOnlyList<StepFact> facts, IReadOnlyList<Moment> moments)
+    {
+        var moment = 0;
+        foreach (var (order, fact) in facts)
+        {
+            while (moment < moments.Count && moments[moment].Order < order)
+            {
+                moment++;
+            }
+
+            if (moment < moments.Count)
+            {
+                yield return (moment, fact);
+            }
+        }
     }
 
     /// <summary>Ranks the choices of a schedule that breaks a law.</summary>
@@ -119,7 +138,7 @@ internal static class Explanation
         var momentOf = new SortedDictionary<long, int>();
         foreach (var moment in moments)
         {
-            if (moment.Message < 0 && moment.Kind != MomentKind.Write)
+            if (moment.Message < 0 && moment.Kind is not (MomentKind.Write or MomentKind.Note))
             {
                 momentOf.TryAdd(moment.Seq, moment.Id);
             }
@@ -142,12 +161,12 @@ internal static class Explanation
             .Order(StringComparer.Ordinal)
             .Select(name => new PageLane(name, name))
             .ToArray();
-        var clients = history.Operations.Select(operation => operation.Client)
-            .Concat(history.Watches.Select(watch => watch.Client))
-            .Where(client => client >= 0)
+        var clients = moments.Where(moment => moment.Message < 0).Select(moment => moment.Lane)
+            .Where(name => !ServerNames.Contains(name))
             .Distinct()
-            .Order()
-            .Select(client => new PageLane(Timeline.LaneOf(client), $"client {client}"))
+            .Order(StringComparer.Ordinal)
+            .OrderBy(name => name.Length)
+            .Select(name => new PageLane(name, name.Replace('-', ' ')))
             .ToArray();
         var left = (clients.Length + 1) / 2;
         return [.. clients[..left], .. servers, .. clients[left..]];
@@ -185,7 +204,7 @@ internal static class Explanation
             WriterOf(report.History, moment.Operation),
             moment.Id,
             report.Order is { } order
-                ? [.. order.Changes(moment.Revision).Select(ToPage)]
+                ? [.. order.Changes(moment.Revision).Select(PageChange.Of)]
                 : ToPage(ClaimedWrite.Of(report.History.Operations[moment.Operation])))),
     ];
 
@@ -197,12 +216,4 @@ internal static class Explanation
     private static string WriterOf(ExecutionHistory history, int operation) => operation < 0
         ? "unknown"
         : history.Operations[operation] is { IsOfClient: true } call ? $"client {call.Client}" : "the store";
-
-    private static PageChange ToPage(Change change) => new(
-        change.Kv.Key.ToString(),
-        change.Type == ChangeType.Put,
-        PageData.Cut(change.Kv.Value.ToString()),
-        change.Kv.Version,
-        change.Kv.CreateRevision,
-        EventText.Of(change.Type, change.Kv));
 }

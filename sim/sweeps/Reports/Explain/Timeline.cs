@@ -22,21 +22,35 @@ internal sealed class Timeline
     /// <param name="report">The execution's result, with the clients' history.</param>
     /// <param name="log">The recorded network messages.</param>
     /// <param name="keys">The keys of the execution.</param>
-    public static IReadOnlyList<Moment> Of(ExecutionReport report, MessageLog log, KeySpace keys)
+    /// <param name="trace">The steps of the printed trace.</param>
+    public static IReadOnlyList<Moment> Of(
+        ExecutionReport report, MessageLog log, KeySpace keys, IReadOnlyList<TraceStep> trace)
     {
         var timeline = new Timeline(report, log, keys);
         timeline.AddOperations();
         timeline.AddWatches();
-        timeline.AddWatcherChanges();
+        timeline.AddNotes(trace);
         timeline.AddFaults();
         timeline.AddMessages();
         timeline.AddWrites();
+
+        // The step of an operation is its call. Its write and its answer belong to the same step.
+        var stepOf = trace.Index().ToDictionary(step => step.Item.Event, step => step.Index + 1);
         var moments = timeline._moments
             .OrderBy(entry => entry.Order)
-            .Select((entry, id) => entry.Moment with { Id = id })
+            .Select((entry, id) => entry.Moment with { Id = id, Step = StepOf(entry.Moment) })
             .ToArray();
-        return CausalPast.Mark(moments, report);
+        return CausalPast.Mark(moments, report, CausalPast.Target(moments, report, trace));
+
+        int StepOf(Moment moment) => stepOf.GetValueOrDefault(
+            moment.Operation >= 0 ? log.History[report.History.Operations[moment.Operation].Invoked].Order
+            : moment.Kind == MomentKind.Write ? -1
+            : moment.Order);
     }
+
+    /// <summary>Finds the first moment that a step describes.</summary>
+    public static Moment FindMoment(IReadOnlyList<Moment> moments, TraceStep step) =>
+        moments.First(moment => moment.Order == step.Event && moment.Kind != MomentKind.Write);
 
     /// <summary>The name of a client's process.</summary>
     public static string LaneOf(int client) => $"client-{client}";
@@ -119,11 +133,28 @@ internal sealed class Timeline
         }
     }
 
-    private void AddWatcherChanges()
+    private void AddNotes(IReadOnlyList<TraceStep> trace)
     {
-        foreach (var change in WatcherTrace.Of(_log).Explaining(_report.History, _report.Violations))
+        foreach (var note in _report.History.Notes)
         {
-            Add(change.Place, Moment.At(change.Place, MomentKind.Note, change.Server, change.Text));
+            AddNote(note.Place, note.Who, note.What());
+        }
+
+        if (trace is [.., { Event: int.MaxValue } check])
+        {
+            var end = new LogPlace(long.MaxValue, check.Event, _report.Choices.Count, _report.Elapsed);
+            AddNote(end, check.Who, check.What);
+        }
+
+        void AddNote(LogPlace place, string who, string what)
+        {
+            var lane = ServerNames.Contains(who) || who.StartsWith("client", StringComparison.Ordinal)
+                ? who.Replace(' ', '-')
+                : FirstServer;
+            if (what.Length > 0)
+            {
+                Add(place, Moment.At(place, MomentKind.Note, lane, what));
+            }
         }
     }
 

@@ -10,7 +10,9 @@ namespace Vigil.Sim.Sweeps;
 /// </remarks>
 internal sealed class WatchComparison
 {
-    private readonly ExecutionReport _report;
+    private readonly CertifiedOrder? _order;
+    private readonly IReadOnlyList<Violation> _violations;
+    private readonly bool _hasConverged;
     private readonly WatchRecord _watch;
     private readonly IReadOnlyDictionary<long, int> _momentOf;
     private readonly List<DeliveredItem> _delivered = [];
@@ -19,23 +21,25 @@ internal sealed class WatchComparison
     private readonly List<WatchEvent> _expected;
     private readonly long _start;
 
-    private WatchComparison(ExecutionReport report, WatchRecord watch, IReadOnlyDictionary<long, int> momentOf)
+    /// <summary>Prepares the comparison of one watch.</summary>
+    /// <param name="watch">The watch.</param>
+    /// <param name="order">The order of the writes; null if none was found.</param>
+    /// <param name="violations">The violations of the execution.</param>
+    /// <param name="hasConverged">Whether a live watch must have delivered everything.</param>
+    /// <param name="momentOf">The moment for each sequence number of the history.</param>
+    public WatchComparison(
+        WatchRecord watch,
+        CertifiedOrder? order,
+        IReadOnlyList<Violation> violations,
+        bool hasConverged,
+        IReadOnlyDictionary<long, int> momentOf)
     {
-        _report = report;
-        _watch = watch;
-        _momentOf = momentOf;
+        (_watch, _order, _violations, _hasConverged, _momentOf) = (watch, order, violations, hasConverged, momentOf);
         _start = StartOf(watch);
-        _expected = _start > 0 && report.Order is { } order
+        _expected = _start > 0 && order is not null
             ? [.. new WatchChecker(watch.Request).From(_start).Undelivered(new CertifiedHistory(order, new([])))]
             : [];
     }
-
-    /// <summary>Compares one watch.</summary>
-    /// <param name="report">The result of the execution.</param>
-    /// <param name="watch">The watch.</param>
-    /// <param name="momentOf">The moment for each sequence number of the history.</param>
-    public static WatchRow Of(ExecutionReport report, WatchRecord watch, IReadOnlyDictionary<long, int> momentOf) =>
-        new WatchComparison(report, watch, momentOf).Compare();
 
     private static long StartOf(WatchRecord watch)
     {
@@ -49,7 +53,8 @@ internal sealed class WatchComparison
         return created?.HeaderRevision + 1 ?? first?.Events[0].Revision ?? 0;
     }
 
-    private WatchRow Compare()
+    /// <summary>Returns the row of the watch, whose user runs in the given process.</summary>
+    public WatchRow Compare(string lane)
     {
         foreach (var item in _watch.Items)
         {
@@ -58,7 +63,7 @@ internal sealed class WatchComparison
 
         return new WatchRow(
             _watch.Id,
-            Timeline.LaneOf(_watch.Client),
+            lane,
             _watch.Request.ToString(),
             _momentOf[_watch.Invoked],
             [.. _expected.Select(ToExpected).OfType<ExpectedEvent>()],
@@ -68,7 +73,7 @@ internal sealed class WatchComparison
     private void Take(WatchItem item)
     {
         var moment = _momentOf[item.Seq];
-        var isBroken = HistoryTrace.IsAbout(_report.Violations, _watch, item);
+        var isBroken = HistoryTrace.IsAbout(_violations, _watch, item);
         switch (item)
         {
             case WatchEvents events:
@@ -108,7 +113,7 @@ internal sealed class WatchComparison
     private long LastDelivered => _events.Count > 0 ? _events[^1].Event.Revision : Math.Max(1, _start - 1);
 
     private Law BrokenLaw(WatchItem item) =>
-        _report.Violations.First(violation => violation.Watch == _watch.Id && violation.Seq == item.Seq).Law;
+        _violations.First(violation => violation.Watch == _watch.Id && violation.Seq == item.Seq).Law;
 
     private void Add(string kind, long revision, string text, int moment, string mark, bool isBroken) =>
         _delivered.Add(new DeliveredItem(kind, revision, text, "", moment, mark, isBroken));
@@ -117,7 +122,7 @@ internal sealed class WatchComparison
     {
         var mark = MarkOf(e);
         var isIt = isBroken && mark.Length > 0
-            && _report.Violations.Any(violation => violation.Watch == _watch.Id && violation.Revision == e.Revision);
+            && _violations.Any(one => one.Watch == _watch.Id && (one.Revision ?? e.Revision) == e.Revision);
         _delivered.Add(new DeliveredItem(
             "event", e.Revision, EventText.Of(e.Type, e.Kv), e.Kv.Key.ToString(), moment, mark, isIt));
         _events.Add((e, moment));
@@ -140,12 +145,12 @@ internal sealed class WatchComparison
             return "below start revision";
         }
 
-        if (_report.Order is not { } order)
+        if (_order is null)
         {
             return "";
         }
 
-        var happened = order.Changes(e.Revision).Select(_watch.Request.EventOf).FirstOrDefault(e.IsSameChange);
+        var happened = _order.Changes(e.Revision).Select(_watch.Request.EventOf).FirstOrDefault(e.IsSameChange);
         if (happened is null)
         {
             return "never happened";
@@ -167,7 +172,7 @@ internal sealed class WatchComparison
     {
         var isDelivered = _events.Any(item => change.IsSameChange(item.Event));
         var since = isDelivered ? -1 : MissedSince(change);
-        var isOwed = _watch.IsLive && _report.History.Converged;
+        var isOwed = _watch.IsLive && _hasConverged;
         if (!isDelivered && since < 0 && !isOwed)
         {
             return null;
@@ -180,7 +185,7 @@ internal sealed class WatchComparison
             change.Kv.Key.ToString(),
             mark,
             since,
-            mark.Length > 0 && _report.Violations.Any(IsAboutGap));
+            mark.Length > 0 && _violations.Any(IsAboutGap));
     }
 
     private bool IsAboutGap(Violation violation) =>

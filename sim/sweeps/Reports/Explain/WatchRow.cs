@@ -8,7 +8,7 @@ namespace Vigil.Sim.Sweeps;
 /// <param name="Expected">The expected events, in order.</param>
 /// <param name="Delivered">The delivered items, in order.</param>
 internal sealed record WatchRow(
-    int Id,
+    long Id,
     string Lane,
     string Request,
     int Begins,

@@ -12,16 +12,21 @@ function renderCause() {
 
   const section = byId("cause");
   section.hidden = false;
-  section.replaceChildren(...[
-    element("h2", { id: "cause-title" }, "The choice that causes the failure"),
+  const text = element("p", { class: "verdict-cause", id: "cause-text" }, cause.text);
+  if (cause.points.length === 0) {
+    section.replaceChildren(element("h2", { id: "cause-title" }, "No deciding choice"), text);
+    return;
+  }
+
+  section.replaceChildren(
+    element("h2", { id: "cause-title" }, "The choice that decides the failure"),
     element("p", { class: "hint" }, "Each point replays the execution up to a choice, then continues randomly, "
-      + `${cause.points[0].runs} times. Bars are 95 % intervals (Wilson).`),
+      + "many times. Bars are 95 % intervals (Wilson)."),
     element("div", { class: "scroll", tabindex: "0", role: "group", "aria-label": "Plot" }, drawCause(cause)),
-    element("p", { class: "verdict-cause", id: "cause-text" }, cause.text),
-    cause.moment < 0 ? null : element("button", {
-      type: "button", class: "strong", onclick: () => setCursor(cause.moment),
-    }, `Go to step ${cause.moment + 1}, the largest jump`),
-  ].filter(part => part !== null));
+    text,
+    cause.moment < 0 ? "" : element("button", {
+      id: "to-cause", type: "button", class: "strong", onclick: () => goTo(cause.moment),
+    }, "Go to the deciding choice"));
 }
 
 function causeX(choices) {
@@ -54,25 +59,20 @@ function drawCause(cause) {
   picture.append(drawing("text", {
     class: "tick", x: plot.width - plot.right, y: plot.height - 4, "text-anchor": "end",
   }, `choices kept, of ${data.choices}`));
-  if (from !== to) {
-    picture.append(drawing("rect", {
+  const isRight = causeX(to.choices) > plot.width - 260;
+  picture.append(
+    drawing("rect", {
       class: "jump", "data-mark": "cause", x: causeX(from.choices) - 3, y: plot.top,
       width: Math.max(6, causeX(to.choices) - causeX(from.choices) + 6), height: plot.height - plot.top - plot.bottom,
+    }),
+    drawing("polyline", {
+      class: "share", points: points.map(point => `${causeX(point.choices)},${causeY(point.share)}`).join(" "),
     }));
-  }
-
-  picture.append(drawing("polyline", {
-    class: "share", points: points.map(point => `${causeX(point.choices)},${causeY(point.share)}`).join(" "),
-  }));
   points.forEach((point, i) => drawPoint(picture, cause, point, i));
-  if (from !== to) {
-    const isRight = causeX(to.choices) > plot.width - 260;
-    picture.append(drawing("text", {
-      class: "jump-label", x: causeX(to.choices) + (isRight ? -12 : 12), y: causeY((from.share + to.share) / 2) + 4,
-      "text-anchor": isRight ? "end" : "start",
-    }, `largest jump: ${percent(from.share)} → ${percent(to.share)}`));
-  }
-
+  picture.append(drawing("text", {
+    class: "jump-label", x: causeX(to.choices) + (isRight ? -12 : 12), y: causeY((from.share + to.share) / 2) + 4,
+    "text-anchor": isRight ? "end" : "start",
+  }, `deciding choice: ${percent(from.share)} → ${percent(to.share)}`));
   picture.append(drawing("line", { class: "here", id: "cause-here", y1: plot.top, y2: plot.height - plot.bottom }));
   return picture;
 }
@@ -83,7 +83,7 @@ function drawPoint(picture, cause, point, i) {
   picture.append(
     drawing("line", { class: "whisker", x1: x, x2: x, y1: causeY(low), y2: causeY(high) }),
     drawing("circle", {
-      class: `point${i === cause.to && cause.from !== cause.to ? " decisive" : ""}`, cx: x, cy: causeY(point.share), r: 4,
+      class: `point${i === cause.to ? " decisive" : ""}`, cx: x, cy: causeY(point.share), r: 4,
       onclick: () => setCursor(cause.moments[i]),
     }, drawing("title", {}, `${point.broken} of ${point.runs} runs fail after ${point.choices} choices`)));
 }

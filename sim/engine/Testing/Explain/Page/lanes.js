@@ -8,7 +8,7 @@ const laneWidthMin = 190;
 const kindSigns = {
   note: "", call: "", answer: "↩", watch: "◉", delivered: "◂", fault: "⚡", send: "→", arrive: "·", lost: "✕", write: "◆",
 };
-const lanesView = { rows: [], labels: new Map(), shapes: [] };
+const lanesView = { labels: new Map(), shapes: [] };
 
 function renderLanes() {
   const box = byId("lanes");
@@ -22,7 +22,6 @@ function renderLanes() {
     ...shown.filter(isWhole).map(moment => (at.get(moment.lane) ?? gutter) + 50 + letterWidth * moment.text.length));
   const row = rowsOf(shown);
 
-  lanesView.rows = shown;
   lanesView.labels.clear();
   lanesView.shapes = [];
   lanesView.row = row;
@@ -36,7 +35,7 @@ function renderLanes() {
   }
 
   drawCalls(picture, at, row, height);
-  drawMessages(picture, at, row);
+  drawMessages(picture, at, row, shown);
   drawDots(picture, shown, at, row);
 
   const head = element("div", { class: "lane-heads", style: `width:${width}px` },
@@ -54,12 +53,14 @@ function renderLanes() {
 }
 
 function hintOf(shown) {
-  const left = data.leftOut > 0
-    ? ` ${plural(data.leftOut, "step")} omitted: heartbeats, and steps far from the violation.`
-    : "";
-  const writes = shown.some(moment => moment.kind === "write") ? " ◆ marks a write, at the latest possible moment." : "";
-  return `${shown.length} of ${plural(data.moments.length, "step")} shown, one per row, in the order in which they`
-    + ` happened.${left}${writes}`;
+  const hidden = data.moments.length - shown.length;
+  return [
+    "Events are in the order in which they happened.",
+    data.moments.length > data.story.length ? "The numbered rows are the steps of the trace." : "",
+    shown.some(moment => moment.kind === "write") ? "◆ marks a write, at the latest possible moment." : "",
+    hidden > 0 ? `Filters hide ${plural(hidden, "event")}.` : "",
+    data.leftOut > 0 ? `The page omits ${plural(data.leftOut, "event")}: heartbeats, and events far from the violation.` : "",
+  ].join(" ");
 }
 
 function rowsOf(shown) {
@@ -119,12 +120,14 @@ function drawCalls(picture, at, row, height) {
   }
 }
 
-function drawMessages(picture, at, row) {
+function drawMessages(picture, at, row, shown) {
   if (!view.messages) {
     return;
   }
 
-  for (const { sent, ended } of messages.values()) {
+  const betweenSteps = shown.filter(moment => moment.source >= 0)
+    .map(moment => ({ sent: data.moments[moment.source], ended: moment }));
+  for (const { sent, ended } of [...messages.values(), ...betweenSteps]) {
     if (!sent || !isShown(sent) || !at.has(sent.lane)) {
       continue;
     }
@@ -135,7 +138,7 @@ function drawMessages(picture, at, row) {
     }
 
     const [x1, y1, x2, y2] = [at.get(sent.lane), row(sent.id), at.get(to), row(ended.id)];
-    const isLost = ended.kind === "lost";
+    const isLost = ended.kind === "lost" || (ended.kind === "fault" && ended.text.endsWith(" is lost"));
     const reach = isLost ? 0.55 : 1;
     const inset = x2 > x1 ? -6 : 6;
     const arrow = drawing("line", {
@@ -176,22 +179,24 @@ function remember(shape, id) {
 }
 
 function labelOf(moment, at, row, laneWidth, width) {
-  const x = at.get(moment.lane) ?? at.get("server") ?? gutter;
+  const x = at.get(moment.lane) ?? gutter;
   const top = row(moment.id) - rowHeight / 2;
   const isCause = data.cause?.moment === moment.id;
   const isTarget = moment.id === data.target;
+  const isMarked = moment.isBroken || data.story[stepsByMoment.get(moment.id)]?.isMarked;
+  const isNumbered = stepsByMoment.has(moment.id) || (isTarget && moment.step > 0);
   const label = element("div", {
     role: "listitem",
-    class: `moment ${moment.kind}${moment.isBroken ? " broken" : ""}${isCause ? " decisive" : ""}`,
+    class: `moment ${moment.kind}${isTarget ? " broken" : isMarked ? " marked" : ""}${isCause ? " decisive" : ""}`,
     "data-moment": moment.id,
     "data-mark": isTarget ? "violation" : isCause ? "cause" : null,
     style: `top:${top}px;width:${width}px`,
     onclick: () => setCursor(moment.id),
   },
-  element("span", { class: "number" }, String(moment.id + 1)),
+  element("span", { class: "number" }, isNumbered ? String(moment.step) : ""),
   element("span", { class: "label", style: `left:${x + 11}px;max-width:${roomOf(moment, x, laneWidth, width)}px`, title: wordsOf(moment) },
     isTarget ? element("b", { class: "tag bad" }, "violation") : null,
-    isCause ? element("b", { class: "tag cause" }, "largest jump") : null,
+    isCause ? element("b", { class: "tag cause" }, "deciding choice") : null,
     element("i", { "aria-hidden": "true" }, kindSigns[moment.kind]),
     element("span", { class: "words" }, shortWordsOf(moment))));
   lanesView.labels.set(moment.id, label);

@@ -22,6 +22,27 @@ for (const moment of data.moments) {
   }
 }
 
+/** The index in the trace of the step that each moment begins. */
+const stepsByMoment = new Map(data.story.map((line, index) => [line.moment, index]));
+const hasTime = data.moments.some(moment => moment.ms > 0);
+
+/** The index in the trace of the last step that begins at or before a moment; −1 for none. */
+function lastStepAt(id) {
+  return stepsByMoment.get(id) ?? data.story.findLastIndex(line => line.moment <= id);
+}
+
+/** Names a moment by the trace's numbers. A moment that the trace omits, such as a message, has no number. */
+function placeOf(id) {
+  const before = data.story[lastStepAt(id)];
+  return data.moments[id].step > 0 ? `step ${data.moments[id].step}`
+    : before ? `after step ${before.number}` : "before the first step";
+}
+
+/** The moment with which a panel compares the state at the cursor: the step before it; −1 for none. */
+function previousMoment() {
+  return data.story.findLast(line => line.moment < view.cursor)?.moment ?? -1;
+}
+
 const view = {
   lanes: new Set(data.lanes.map(lane => lane.name)),
   keys: new Set(data.keys),
@@ -32,11 +53,15 @@ const view = {
     ?? Math.max(0, data.target >= 0 ? data.target : data.moments.length - 1),
 };
 
+function isLaneShown(name) {
+  return view.lanes.has(name) || !laneLabels.has(name);
+}
+
 /** Whether a moment is visible: a message needs both of its lanes, a fault at least one. */
 function isAtShownLane(moment) {
   if (moment.fault >= 0) {
     return data.faults.every(fault => fault.from !== moment.id || fault.lanes.some(lane => view.lanes.has(lane)))
-      && (view.lanes.has(moment.lane) || view.lanes.has("server"));
+      && view.lanes.has(moment.lane);
   }
 
   const message = messages.get(moment.message);
@@ -49,7 +74,12 @@ function isKeyShown(keys) {
   return keys.length === 0 || view.keys.size === data.keys.length || keys.some(key => view.keys.has(key));
 }
 
+/** Filters never hide the moment at the cursor, so every step can be reached. */
 function isShown(moment) {
+  return moment.id === view.cursor || passesFilters(moment);
+}
+
+function passesFilters(moment) {
   return isAtShownLane(moment)
     && isKeyShown(moment.keys)
     && (!view.causalOnly || moment.isCausal)

@@ -5,7 +5,8 @@ function renderVerdict() {
   document.title = `${data.test ? `${data.test} failed`
     : violation ? `${violation.law} violated` : "All properties passed"} · Vigil`;
   const facts = [
-    ["seed", `${data.seed} (${data.strategy})`], ["mutant", data.mutant], ["choices", String(data.choices)], ["hash", data.hash],
+    ["suite", data.suite], ["bounds", data.bounds], ["seed", data.seed && `${data.seed} (${data.strategy})`],
+    ["mutant", data.mutant], ["choices", String(data.choices)], ["hash", data.hash],
   ];
   byId("verdict").append(
     element("p", { class: "eyebrow" }, "Vigil · execution report"),
@@ -13,7 +14,20 @@ function renderVerdict() {
     element("dl", {}, ...facts.filter(([, value]) => value).flatMap(([name, value]) =>
       [element("div", {}, element("dt", {}, name), element("dd", {}, value))])),
     data.command && element("p", { class: "again" },
-      element("span", {}, "Replay"), element("code", { tabindex: "0" }, data.command)));
+      element("span", {}, "Replay"),
+      element("code", { id: "command" }, data.command),
+      element("button", { id: "copy", type: "button", class: "strong", onclick: copyCommand }, "Copy"),
+      element("span", { id: "copied", role: "status" })));
+}
+
+async function copyCommand() {
+  getSelection().selectAllChildren(byId("command"));
+  try {
+    await navigator.clipboard.writeText(data.command);
+    byId("copied").textContent = "Copied.";
+  } catch {
+    byId("copied").textContent = "The browser denies access to the clipboard. Copy the selected text.";
+  }
 }
 
 function failedTest(violation) {
@@ -66,8 +80,8 @@ function renderFilters() {
     renderAll();
   });
   slice.id = "causal-only";
-  slice.parentNode.title = "Show only the steps that the violation could depend on: earlier steps of its process,"
-    + " and steps that precede a message to that process";
+  slice.parentNode.title = "Show only the events that the violation could depend on: earlier events of its process,"
+    + " and events that precede a message to that process";
   const shown = option(byId("filter-show"), "messages", true, isOn => {
     view.messages = isOn;
     renderAll();
@@ -86,49 +100,57 @@ function renderAll() {
   setCursor(view.cursor);
 }
 
-/** Moves to a moment; to the nearest shown one at or before it when it is filtered out. */
+/** Moves to a moment, and shows its row even if a filter hides it. */
 function setCursor(id) {
-  const rows = lanesView.rows;
-  const place = rows.findLastIndex(moment => moment.id <= id);
-  view.cursor = rows.length === 0 ? 0 : rows[Math.max(0, place)].id;
-  const slider = byId("slider");
-  const moment = data.moments[view.cursor];
-  slider.max = String(Math.max(0, rows.length - 1));
-  slider.value = String(Math.max(0, place));
-  slider.setAttribute("aria-valuetext", `Step ${moment.id + 1} of ${data.moments.length}: ${wordsOf(moment)}`);
-  byId("position").textContent = `step ${moment.id + 1} of ${data.moments.length} · ${time(moment.ms)}`;
+  const wasFiltered = !passesFilters(data.moments[view.cursor]);
+  view.cursor = id;
+  if (wasFiltered || !lanesView.labels.has(id)) {
+    renderLanes();
+  }
+
+  const moment = data.moments[id];
+  const total = moment.step > 0 ? ` of ${data.story.at(-1).number}` : "";
+  const position = `${placeOf(id)}${total}${hasTime ? ` · ${time(moment.ms)}` : ""}`;
+  byId("slider").value = String(Math.max(0, lastStepAt(id)));
+  byId("slider").setAttribute("aria-valuetext", `${position}: ${wordsOf(moment)}`);
+  byId("position").textContent = position;
   moveLanesCursor();
   panels.forEach(panel => panel.move());
 }
 
-function stepBy(distance) {
-  const place = Number(byId("slider").value) + distance;
-  const rows = lanesView.rows;
-  if (rows.length > 0) {
-    setCursor(rows[Math.min(rows.length - 1, Math.max(0, place))].id);
-  }
+/** Moves to a moment, and scrolls the window to its row. */
+function goTo(id) {
+  setCursor(id);
+  lanesView.labels.get(id).lastChild.scrollIntoView({ block: "center", inline: "nearest" });
+}
+
+/** Moves among some moments, which are in order: by one, or to an end. It skips those that filters hide. */
+function moveBy(distance, ids = data.story.map(line => line.moment)) {
+  const shown = ids.filter(id => passesFilters(data.moments[id]));
+  const ahead = distance > 0 ? shown.filter(id => id > view.cursor) : shown.filter(id => id < view.cursor).reverse();
+  setCursor(ahead.at(Number.isFinite(distance) ? 0 : -1) ?? view.cursor);
 }
 
 function wireStepper() {
-  byId("slider").addEventListener("input", () => setCursor(lanesView.rows[Number(byId("slider").value)]?.id ?? 0));
-  byId("first").addEventListener("click", () => stepBy(-Infinity));
-  byId("back").addEventListener("click", () => stepBy(-1));
-  byId("next").addEventListener("click", () => stepBy(1));
-  byId("last").addEventListener("click", () => stepBy(Infinity));
-  if (data.target >= 0) {
-    byId("to-violation").hidden = false;
-    byId("to-violation").addEventListener("click", () => setCursor(data.target));
-  }
+  byId("slider").max = String(Math.max(0, data.story.length - 1));
+  byId("slider").addEventListener("input", () => setCursor(data.story[Number(byId("slider").value)]?.moment ?? 0));
+  byId("first").addEventListener("click", () => moveBy(-Infinity));
+  byId("back").addEventListener("click", () => moveBy(-1));
+  byId("next").addEventListener("click", () => moveBy(1));
+  byId("last").addEventListener("click", () => moveBy(Infinity));
+  byId("to-violation").hidden = data.target < 0;
+  byId("to-violation").addEventListener("click", () => goTo(data.target));
 
   const keys = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -1, ArrowDown: 1, Home: -Infinity, End: Infinity };
   document.addEventListener("keydown", event => {
     const isLanes = event.target === byId("lanes");
     const isSideways = event.key === "ArrowLeft" || event.key === "ArrowRight";
-    const isTaken = event.target instanceof HTMLInputElement || event.altKey || event.ctrlKey || event.metaKey;
+    const isTaken = event.target === byId("slider") || event.altKey || event.ctrlKey || event.metaKey;
     const isScroller = event.target.classList?.contains("scroll") && !isLanes;
     if (event.key in keys && !isTaken && !isScroller && (isLanes || isSideways)) {
       event.preventDefault();
-      stepBy(keys[event.key]);
+      const isByRow = event.key === "ArrowUp" || event.key === "ArrowDown";
+      moveBy(keys[event.key], isByRow ? data.moments.map(moment => moment.id) : undefined);
     }
   });
 }

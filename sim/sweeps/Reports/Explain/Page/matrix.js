@@ -3,10 +3,11 @@
 const matrixView = { timed: [] };
 
 document.querySelector("main").prepend(element("section", { "aria-labelledby": "matrix-title" },
-  element("h2", { id: "matrix-title" }, "What the watches delivered"),
+  element("h2", { id: "matrix-title" }, store.watches.length > 0 ? "What the watches delivered" : "What was written"),
   element("p", { class: "hint", id: "matrix-hint" }),
   element("div", { class: "scroll", tabindex: "0", role: "group", "aria-labelledby": "matrix-title" },
     element("table", { id: "matrix" }))));
+byId("matrix").closest("section").hidden = store.revisions.length + store.watches.length === 0;
 panels.push({ render: renderMatrix, move: moveMatrixCursor });
 
 function renderMatrix() {
@@ -16,14 +17,14 @@ function renderMatrix() {
     ...columns.map(revision => element("th", { scope: "col", class: "revision", "data-revision": revision }, String(revision))));
   const body = element("tbody", {}, axisRow(columns));
   for (const watch of store.watches) {
-    if (view.lanes.has(watch.lane)) {
+    if (isLaneShown(watch.lane)) {
       body.append(...watchRows(watch, columns));
     }
   }
 
   byId("matrix").replaceChildren(element("thead", {}, head), body);
   byId("matrix-hint").textContent = store.isCertified
-    ? "The first row is the linearization that was found: who wrote each revision, and what changed."
+    ? "The first row is the order of the writes: what each revision changed."
     : "No order of writes explains all responses. The first row is what each response claims.";
 }
 
@@ -38,18 +39,15 @@ function columnsOf() {
 }
 
 function axisRow(columns) {
-  const byRevision = new Map(store.revisions.map(taken => [taken.revision, taken]));
+  const byRevision = group(store.revisions);
   return element("tr", { class: "axis" }, element("th", { scope: "row" }, store.isCertified ? "written" : "claimed"),
-    ...columns.map(revision => {
-      const taken = byRevision.get(revision);
-      return element("td", {}, taken ? chip({
-        kind: "write",
-        text: taken.changes.map(change => change.text).join("; "),
-        note: taken.writer,
-        moment: taken.moment,
-        keys: taken.changes.map(change => change.key),
-      }) : null);
-    }));
+    ...columns.map(revision => element("td", {}, ...(byRevision.get(revision) ?? []).map(taken => chip({
+      kind: "write",
+      text: taken.changes.map(change => change.text).join("; ") || "no change",
+      note: taken.lost === null ? taken.writer : `lost at ${placeOf(taken.lost)}`,
+      moment: taken.moment,
+      keys: taken.changes.map(change => change.key),
+    })))));
 }
 
 function watchRows(watch, columns) {
@@ -57,7 +55,7 @@ function watchRows(watch, columns) {
   const delivered = group(watch.delivered);
   const title = element("th", { scope: "row" },
     element("b", {}, `watch ${watch.id}`),
-    element("small", {}, `${laneLabels.get(watch.lane)}: ${watch.request.replace(/^watch /, "")}`),
+    element("small", {}, `${laneLabels.get(watch.lane) ?? watch.lane}: ${watch.request.replace(/^watch /, "")}`),
     element("small", { class: "which" }, "expected"));
   const first = element("tr", { class: "expected", "data-watch": watch.id }, title,
     ...columns.map(revision => element("td", {}, ...(expected.get(revision) ?? []).map(expectedChip))));
@@ -124,7 +122,7 @@ function chip({ kind, text, note, mark, isBroken, moment, keys }) {
   }
 
   const made = element("button", {
-    ...attributes, type: "button", title: `step ${moment + 1}: ${text}`, onclick: () => setCursor(moment),
+    ...attributes, type: "button", title: `${placeOf(moment)}: ${text}`, onclick: () => setCursor(moment),
   }, ...label);
   matrixView.timed.push([made, moment]);
   return made;

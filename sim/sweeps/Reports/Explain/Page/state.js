@@ -1,30 +1,25 @@
-// The contents of the store at the cursor, with the changes of the current step.
+// The contents of the store at the cursor, with the changes since the previous step.
 
-const store = data.panelData;
+const store = data.panelData.store;
 
 byId("story").before(element("section", { id: "state", "aria-labelledby": "state-title" }));
 panels.push({ move: renderState });
 
-/** The newest revision created up to a moment; 1 before the first. */
-function revisionAt(cursor) {
-  let revision = 1;
-  for (const taken of store.revisions) {
-    if (taken.moment <= cursor && taken.revision > revision) {
-      revision = taken.revision;
-    }
-  }
-
-  return revision;
+/** The revisions that the store has at a moment. */
+function revisionsAt(cursor) {
+  return store.revisions.filter(taken => taken.moment <= cursor && cursor < (taken.lost ?? Infinity))
+    .sort((a, b) => a.revision - b.revision);
 }
 
-/** The pairs at a revision, by key. */
-function stateAt(revision) {
-  const state = new Map();
-  for (const taken of store.revisions) {
-    if (taken.revision > revision) {
-      continue;
-    }
+/** The newest revision at a moment; 1 before the first. */
+function revisionAt(cursor) {
+  return revisionsAt(cursor).at(-1)?.revision ?? 1;
+}
 
+/** The pairs at a moment, by key. */
+function stateAt(cursor) {
+  const state = new Map();
+  for (const taken of revisionsAt(cursor)) {
     for (const change of taken.changes) {
       if (change.isPut) {
         state.set(change.key, { ...change, mod: taken.revision });
@@ -38,28 +33,23 @@ function stateAt(revision) {
 }
 
 function renderState() {
-  const moment = data.moments[view.cursor];
-  const revision = revisionAt(view.cursor);
-  const now = stateAt(revision);
-  const before = stateAt(revisionAt(view.cursor - 1));
-  const keys = [...new Set([...before.keys(), ...now.keys()])].sort().filter(key => view.keys.has(key));
+  const [before, now] = [stateAt(previousMoment()), stateAt(view.cursor)];
+  const keys = [...new Set([...before.keys(), ...now.keys()])].sort();
+  const shown = keys.filter(key => isKeyShown([key]));
   const differs = keys.filter(key => before.get(key)?.mod !== now.get(key)?.mod);
-  byId("state").replaceChildren(...[
-    element("h3", { id: "state-title" }, `State at revision ${revision}`),
-    element("p", { class: "here" },
-      element("b", {}, `Step ${moment.id + 1}`), `, ${time(moment.ms)}. ${wordsOf(moment)}`),
-    keys.length === 0
-      ? element("p", { class: "hint" }, "The store is empty.")
-      : element("table", {},
-        element("thead", {}, element("tr", {},
-          ...["", "key", "value", "version", "mod"].map(name => element("th", { scope: "col" }, name)))),
-        element("tbody", {}, ...keys.map(key => stateRow(key, before.get(key), now.get(key))))),
-    element("p", { class: "hint", id: "state-change" }, differs.length === 0
-      ? "This step changed nothing in the store."
-      : `This step changed ${differs.join(", ")}.`),
-    store.isCertified ? null : element("p", { class: "hint" },
-      "No order explains all responses; this is what each response claims."),
-  ].filter(part => part !== null));
+  byId("state").replaceChildren(
+    element("h3", { id: "state-title" }, `State at revision ${revisionAt(view.cursor)}`),
+    element("p", { class: "here" }, element("b", {}, placeOf(view.cursor)), ` ${wordsOf(data.moments[view.cursor])}`),
+    shown.length === 0 ? "" : element("table", {},
+      element("thead", {}, element("tr", {},
+        ...["", "key", "value", "version", "mod"].map(name => element("th", { scope: "col" }, name)))),
+      element("tbody", {}, ...shown.map(key => stateRow(key, before.get(key), now.get(key))))),
+    element("p", { class: "hint" }, [
+      now.size === 0 ? "The store is empty." : "",
+      shown.length < keys.length ? `Filters hide ${plural(keys.length - shown.length, "key")}.` : "",
+      differs.length > 0 ? `Changed since the previous step: ${differs.join(", ")}.` : "",
+      store.isCertified ? "" : "No order explains all responses; this is what each response claims.",
+    ].join(" ")));
 }
 
 function stateRow(key, before, now) {
