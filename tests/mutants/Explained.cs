@@ -11,6 +11,8 @@ namespace Vigil.Tests.Mutants;
 /// <summary>A shrunk failure of a mutant, and the page that explains it.</summary>
 internal sealed class Explained
 {
+    private const string Command = "vigil-sim replay some.schedule.json";
+
     private Explained(PageData data) => Data = data;
 
     public PageData Data { get; }
@@ -50,31 +52,33 @@ internal sealed class Explained
         return pipeline.Report(scope, found, new ActiveMutant(bug));
     }
 
-    /// <summary>Fails unless the page has the steps of the printed trace, each at a moment of its own.</summary>
-    public void AssertHasStepsOf(IReadOnlyList<TraceStep> trace)
+    /// <summary>Explains a schedule, and fails unless each step of its printed trace has a moment of its own.</summary>
+    public static Explained WithCheckedSteps(Schedule schedule)
     {
-        var (story, moments) = (Data.Story, Data.Moments);
-        var omitted = Data.LeftOut == 0 ? 0 : trace.Count - story.Count;
+        var run = schedule.Run(keepsTrace: true);
+        var data = Explanation.Of(schedule, run, Command);
+        var (trace, story, moments) = (run.Trace, data.Story, data.Moments);
+        var omitted = data.LeftOut == 0 ? 0 : trace.Count - story.Count;
         Assert.Equal(Enumerable.Range(omitted + 1, trace.Count - omitted), story.Select(static line => line.Number));
         Assert.Equal(story.Select(static line => line.Moment).Distinct().Order(), story.Select(line => line.Moment));
         Assert.All(story, line =>
         {
             Assert.Equal(line.Number, moments[line.Moment].Step);
             Assert.Contains(line.What.TrimEnd(' ', '…'), trace[line.Number - 1].Text, StringComparison.Ordinal);
-            Assert.Contains(Data.Lanes, lane => lane.Name == moments[line.Moment].Lane);
+            Assert.Contains(data.Lanes, lane => lane.Name == moments[line.Moment].Lane);
         });
-        Assert.Equal(Data.Violations.Count > 0, Data.Target >= 0);
-        if (Data.Target >= 0)
-        {
-            Assert.True(moments[Data.Target].Step is > 0 and var step && trace[step - 1].IsMarked, "Unmarked target.");
-        }
+        Assert.Equal(run.Holds, data.Target < 0);
+        Assert.True(
+            run.Holds || (moments[data.Target].Step is > 0 and var step && trace[step - 1].IsMarked),
+            "The violation is at no marked step.");
+        return new Explained(data);
     }
 
     /// <summary>Explains a schedule.</summary>
     /// <param name="schedule">The schedule to explain.</param>
     /// <param name="ranks">Whether to search for the decisive choice.</param>
     public static Explained Of(Schedule schedule, bool ranks = false) =>
-        new(Explanation.Of(schedule, "vigil-sim replay some.schedule.json", ranks));
+        new(Explanation.Of(schedule, Command, ranks));
 
     /// <summary>Writes the page to a file.</summary>
     public TemporaryFile ToFile() => TemporaryFile.With(Page, ".html");

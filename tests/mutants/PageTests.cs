@@ -29,6 +29,13 @@ public sealed class PageTests
     }
 
     [Fact]
+    public void A_correct_path_of_each_scope_has_a_page_without_marks() => AssertUnmarkedPaths(pathsPerScope: 1);
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public void Many_correct_paths_of_each_scope_have_pages_without_marks() => AssertUnmarkedPaths(pathsPerScope: 100);
+
+    [Fact]
     public void The_page_of_a_cluster_with_users_has_the_state_of_each_member()
     {
         var states = Explained.Of(Explained.Stored("ForgetRights.Auth")).Nodes.Changes.Select(change => change.State);
@@ -143,6 +150,19 @@ public sealed class PageTests
             (Duplicate.Value with { Choices = [.. Duplicate.Value.Choices.Skip(1)] }).Write());
         Assert.Equal(3, SimProcessRun.Run("explain", other.Path).ExitCode);
     }
+
+    private static void AssertUnmarkedPaths(int pathsPerScope) => Assert.All(
+        SuiteCatalog.States.Scopes.SelectMany(_ => Enumerable.Range(1, pathsPerScope), (scope, seed) => (scope, seed)),
+        path =>
+        {
+            var run = new Setup(SuiteCatalog.States) { Scope = path.scope }.Run(new RandomWalk((ulong)path.seed));
+            var page = Explained.WithCheckedSteps(Schedule.Of(run, (ulong)path.seed, nameof(Strategy.Random))).Data;
+            Assert.Empty(page.Violations);
+            Assert.NotEmpty(page.Panels);
+            var watches = page.Panels.OfType<StorePanels>().SelectMany(store => store.Watches).ToList();
+            Assert.DoesNotContain(watches.SelectMany(watch => watch.Expected), one => one.Mark.Length > 0);
+            Assert.DoesNotContain(watches.SelectMany(watch => watch.Delivered), one => one.Mark.Length > 0);
+        });
 
     private static (int ExitCode, string Errors) Refusal(string command, string path)
     {

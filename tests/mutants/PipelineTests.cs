@@ -87,9 +87,8 @@ public sealed class PipelineTests(ITestOutputHelper output)
         Assert.DoesNotMatch(@"\w \d+ bytes( …|\n)|""(key|header)"": ", saved.Report);
         Assert.Contains("vigil-sim explain ", saved.Report, StringComparison.Ordinal);
 
-        var explained = Explained.Of(saved.Schedule);
+        var explained = Explained.WithCheckedSteps(saved.Schedule);
         Assert.Equal(law, explained.Data.Violations[0].Law);
-        explained.AssertHasStepsOf(after.Trace);
         Assert.True(PageWriter.IsPage(explained.Page));
     }
 

@@ -123,6 +123,6 @@ public sealed class StateSearchMutantTests
 
         Assert.Equal(ReplayResultKind.Exact, replayed.Kind);
         Assert.Empty(replayed.Report.RepeatWithoutMutant().Findings);
-        Explained.Of(failure.Schedule).AssertHasStepsOf(failure.Schedule.Run(keepsTrace: true).Trace);
+        Explained.WithCheckedSteps(failure.Schedule);
     }
 }

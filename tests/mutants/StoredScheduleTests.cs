@@ -91,17 +91,9 @@ public sealed class StoredScheduleTests
         Assert.Empty(paths.AsParallel().Select(FindError).OfType<string>().ToList());
 
         static string? FindError(string path) =>
-            Record.Exception(() => Check(Schedule.Read(File.ReadAllText(path)))) is { } error
+            Record.Exception(() => Explained.WithCheckedSteps(Schedule.Read(File.ReadAllText(path))).Page) is { } error
                 ? $"{Path.GetFileName(path)}: {error}"
                 : null;
-
-        static void Check(Schedule schedule)
-        {
-            var run = schedule.Run(keepsTrace: true);
-            var explained = Explained.Of(schedule);
-            explained.AssertHasStepsOf(run.Trace);
-            Assert.True(PageWriter.IsPage(explained.Page));
-        }
     }
 
     /// <summary>Fails unless a stored schedule is a valid regression test.</summary>

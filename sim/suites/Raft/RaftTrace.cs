@@ -56,10 +56,8 @@ internal static partial class RaftTrace
         if (Message().Match(text) is not { Success: true } match)
         {
             var subject = Subject().Match(text);
-            return new TraceLine(At: null, subject.Success ? $"n{subject.Groups["node"]}" : line.Process, text)
-            {
-                Place = place,
-            };
+            var who = subject.Success ? $"n{subject.Groups["node"]}" : line.Process;
+            return new TraceLine(At: null, who, text[subject.Length..]) { Place = place };
         }
 
         var (from, to) = ($"n{match.Groups["from"]}", $"n{match.Groups["to"]}");

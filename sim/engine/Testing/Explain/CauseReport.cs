@@ -61,7 +61,7 @@ internal sealed record CauseReport(IReadOnlyList<CausePoint> Points, CausePoint 
         var place = moment.Step > 0 ? $"step {moment.Step}"
             : before > 0 ? $"an event after step {before}"
             : "an event before the first step";
-        return $"{place}, {moment.Lane}: {moment.Text}";
+        return $"{place}, {moment.Lane}: {(moment.Kind == MomentKind.Write ? "writes " : "")}{moment.Text}";
     }
 
     private static string Describe(Choice choice) => choice.Kind switch

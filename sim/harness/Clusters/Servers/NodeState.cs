@@ -22,7 +22,7 @@ internal sealed record NodeState(string Name, string Role, long Term = 0, long C
     /// <summary>The terms of its entries, separated by spaces. The first one is the entry before its log.</summary>
     public string Log { get; init; } = "";
 
-    /// <summary>Its users and their roles.</summary>
+    /// <summary>Its users and its roles.</summary>
     public string Auth { get; init; } = "";
 
     /// <summary>Describes a Raft node, which is null while it is down.</summary>
@@ -68,12 +68,15 @@ internal sealed record NodeState(string Name, string Role, long Term = 0, long C
             : status.Leader == 0 ? "no leader"
             : status.IsLearner ? "learner"
             : "follower";
-        var users = auth.Users.Select(static user => $"{user.Key} ({string.Join(", ", user.Value.Roles)})");
+        var users = Join(auth.Users.Select(static user => $"{user.Key} ({Join(user.Value.Roles)})"));
         return new NodeState(member.Name, role, status.Term, status.Committed, status.Applied)
         {
             Auth = auth.Revision == 1
                 ? ""
-                : $"auth {(auth.IsEnabled ? "on" : "off")}, revision {auth.Revision}: {string.Join(", ", users)}",
+                : $"auth {(auth.IsEnabled ? "on" : "off")}, revision {auth.Revision}; users: {users}; "
+                    + $"roles: {Join(auth.Roles.Keys)}",
         };
+
+        static string Join(IEnumerable<string> names) => string.Join(", ", names.DefaultIfEmpty("none"));
     }
 }

@@ -24,6 +24,19 @@ internal static class Explanation
     public static PageData Of(Schedule schedule, string command, bool ranksCauses, Action<int, int>? onProgress = null)
     {
         var run = schedule.Run(keepsTrace: true);
+        var page = Of(schedule, run, command);
+
+        // A counterexample is a shortest path, so each of its actions is needed, and none is the cause.
+        return !ranksCauses || run.Holds || run.Setup.Suite is StateSuite ? page : page with
+        {
+            Cause = RankCauses(schedule, onProgress)
+                .ToPage($"{schedule.Law} is violated", schedule.Choices, page.Moments),
+        };
+    }
+
+    /// <summary>Creates the data of a page, without a cause, from the traced execution of a schedule.</summary>
+    public static PageData Of(Schedule schedule, SuiteRun run, string command)
+    {
         var page = run is { Report: ExecutionReport report, Messages: { } log }
             ? OfHistory(run, report, log)
             : OfEvents(run);
@@ -31,14 +44,13 @@ internal static class Explanation
         IPanels?[] panels = [.. page.Panels, PathHistory.Of(facts, run.Failure?.Law), NodePanels.Of(facts)];
         var failureFirst = run.Findings.OrderBy(finding => !run.Setup.Counts(finding.Law));
         var isOfStates = run.Setup.Suite is StateSuite;
-
-        // A counterexample is a shortest path, so each of its actions is needed, and none is the cause.
-        var cause = ranksCauses && !run.Holds && !isOfStates ? RankCauses(schedule, onProgress) : null;
         return page with
         {
             Violations = [.. failureFirst.CountBy(static finding => finding).Take(MaxViolations).Select(ToPage)],
             Panels = [.. panels.OfType<IPanels>()],
-            Cause = cause?.ToPage($"{schedule.Law} is violated", schedule.Choices, page.Moments),
+
+            // A consumer stays beside its client, so that no arrow crosses its lane.
+            Lanes = [.. page.Lanes.OrderBy(lane => isOfStates ? Side(lane.Name) : 0)],
             Command = command,
             Suite = $"{schedule.Suite} {schedule.Scope}".TrimEnd(),
             Bounds = isOfStates ? StateSuite.FindScope(schedule.Scope)?.Bounds ?? "" : "",
@@ -48,6 +60,9 @@ internal static class Explanation
             Hash = $"0x{schedule.Hash:x16}",
         };
     }
+
+    private static int Side(string lane) =>
+        lane.StartsWith("consumer", StringComparison.Ordinal) ? -2 : lane == "client" ? -1 : 0;
 
     private static PageData OfEvents(SuiteRun run) => TestPage.Of(
         run.Holds ? [.. run.Events, new TraceLine(At: null, "", "All properties passed.")] : run.Events,

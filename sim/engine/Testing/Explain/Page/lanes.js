@@ -14,11 +14,15 @@ function renderLanes() {
   const box = byId("lanes");
   const shown = data.moments.filter(isShown);
   const lanes = data.lanes.filter(lane => view.lanes.has(lane.name));
-  const laneWidth = Math.max(laneWidthMin, Math.floor((box.clientWidth - gutter - 6) / Math.max(1, lanes.length)));
+
+  // If only steps have labels, narrow lanes leave room for the labels of the last lane.
+  const room = box.clientWidth - gutter - 6;
+  const laneWidth = messages.size === 0 && !data.test
+    ? laneWidthMin : Math.max(laneWidthMin, Math.floor(room / Math.max(1, lanes.length)));
   const height = (shown.length + 1) * rowHeight;
   const at = new Map(lanes.map((lane, i) => [lane.name, gutter + laneWidth * i + 10]));
   const width = Math.max(
-    gutter + laneWidth * lanes.length,
+    gutter + Math.max(room, laneWidth * lanes.length),
     ...shown.filter(isWhole).map(moment => (at.get(moment.lane) ?? gutter) + 50 + letterWidth * moment.text.length));
   const row = rowsOf(shown);
 
@@ -184,7 +188,7 @@ function labelOf(moment, at, row, laneWidth, width) {
   const isCause = data.cause?.moment === moment.id;
   const isTarget = moment.id === data.target;
   const isMarked = moment.isBroken || data.story[stepsByMoment.get(moment.id)]?.isMarked;
-  const isNumbered = stepsByMoment.has(moment.id) || (isTarget && moment.step > 0);
+  const isNumbered = stepsByMoment.has(moment.id) || ((isTarget || isCause) && moment.step > 0);
   const label = element("div", {
     role: "listitem",
     class: `moment ${moment.kind}${isTarget ? " broken" : isMarked ? " marked" : ""}${isCause ? " decisive" : ""}`,

@@ -43,7 +43,8 @@ function brokenLaws(first) {
       : element("h1", {}, "All properties passed"),
     ...data.violations.map(broken => element("div", { class: broken === first ? "broken-law" : "broken-law also" },
       broken === first && !broken.guarantee ? ""
-        : element("p", { class: "guarantee" }, element("b", {}, broken === first ? "Guarantee" : `Also ${broken.law}`), ` ${broken.guarantee}`),
+        : element("p", { class: "guarantee" }, element("b", {}, broken === first ? "Guarantee" : "Also"),
+          ` ${broken === first ? "" : `${broken.law}: `}${broken.guarantee}`),
       element("p", { class: "message" }, element("b", {}, "Violation"), ` ${broken.message}`,
         broken.times > 1 ? ` (${broken.times} times)` : ""))),
   ];
