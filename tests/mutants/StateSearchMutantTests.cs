@@ -1,4 +1,5 @@
 using Vigil.Sim.Engine;
+using Vigil.Sim.Suites;
 using Vigil.Sim.Sweeps;
 using Xunit;
 
@@ -106,6 +107,12 @@ public sealed class StateSearchMutantTests
         Assert.NotEmpty(explained.Store.Revisions);
         Assert.NotEmpty(explained.Data.Bounds);
     }
+
+    [Fact]
+    public void A_cycle_in_a_Raft_scope_is_reported_with_the_guarantee_of_Raft() => Assert.Contains(
+        RaftLaw.Convergence.Guarantee,
+        Explained.FindCounterexample("raft-crash", "AckUnsynced").Report,
+        StringComparison.Ordinal);
 
     [Fact]
     public void Each_message_of_a_counterexample_arrives_as_it_was_sent()

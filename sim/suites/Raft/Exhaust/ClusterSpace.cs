@@ -26,6 +26,12 @@ internal sealed class ClusterSpace(SmallScope scope) : ScopeSpace<ClusterState, 
     ];
 
     /// <inheritdoc/>
+    public override StateViolation Endless => base.Endless with { Guarantee = RaftLaw.Convergence.Guarantee };
+
+    /// <inheritdoc/>
+    public override StateViolation CheckCycle(in ClusterState state) => Endless with { Message = Cycle };
+
+    /// <inheritdoc/>
     public override ulong Hash(in ClusterState state)
     {
         var hash = Hash64.Append(0, (2 * state.Script) + (state.IsCut ? 1 : 0));
