@@ -26,7 +26,7 @@ internal static class ExplainCommand
 
     private static readonly Option<bool> NoCause = new("--no-cause")
     {
-        Description = "Skip the search for the choice that caused the failure.",
+        Description = "Skip the search for the choice that decides the failure.",
     };
 
     private static readonly Option<bool> Force = new("--force")
@@ -38,7 +38,7 @@ internal static class ExplainCommand
     {
         var command = new Command(
             "explain",
-            "Writes an HTML report of a failure. The report shows what happened and which choice caused the failure. "
+            "Writes an HTML report of a failure. The report shows each step, and the deciding choice if there is one. "
             + "Exits with code 1 if the failure is reproduced, 0 if it is gone, and 3 if the result is unknown.")
         {
             PathArgument, Output, NoCause, Force, RecordedSchedule.Exact, HangReport.StepSeconds,
