@@ -114,7 +114,7 @@ public sealed class PageTests
         {
             var (exitCode, output, _) = SimProcessRun.Run("explain", file.Path);
             Assert.Equal(1, exitCode);
-            Assert.Contains("BROKEN  Resumable", output, StringComparison.Ordinal);
+            Assert.Contains("BROKEN    Resumable", output, StringComparison.Ordinal);
             Assert.Contains("cause     Resumable is violated in ", output, StringComparison.Ordinal);
             Assert.True(PageWriter.IsPage(File.ReadAllText(page)));
             Assert.Equal(1, SimProcessRun.Run("explain", file.Path, "--no-cause").ExitCode);

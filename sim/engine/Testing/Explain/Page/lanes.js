@@ -188,7 +188,10 @@ function labelOf(moment, at, row, laneWidth, width) {
   const isCause = data.cause?.moment === moment.id;
   const isTarget = moment.id === data.target;
   const isMarked = moment.isBroken || data.story[stepsByMoment.get(moment.id)]?.isMarked;
-  const isNumbered = stepsByMoment.has(moment.id) || ((isTarget || isCause) && moment.step > 0);
+
+  // A later event of a step, such as the response to a call, has its number in parentheses if it is tagged.
+  const number = stepsByMoment.has(moment.id) ? String(moment.step)
+    : (isTarget || isCause) && moment.step > 0 ? `(${moment.step})` : "";
   const label = element("div", {
     role: "listitem",
     class: `moment ${moment.kind}${isTarget ? " broken" : isMarked ? " marked" : ""}${isCause ? " decisive" : ""}`,
@@ -197,7 +200,7 @@ function labelOf(moment, at, row, laneWidth, width) {
     style: `top:${top}px;width:${width}px`,
     onclick: () => setCursor(moment.id),
   },
-  element("span", { class: "number" }, isNumbered ? String(moment.step) : ""),
+  element("span", { class: "number" }, number),
   element("span", { class: "label", style: `left:${x + 11}px;max-width:${roomOf(moment, x, laneWidth, width)}px`, title: wordsOf(moment) },
     isTarget ? element("b", { class: "tag bad" }, "violation") : null,
     isCause ? element("b", { class: "tag cause" }, "deciding choice") : null,
