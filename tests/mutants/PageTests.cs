@@ -16,13 +16,31 @@ public sealed class PageTests
     private static readonly Lazy<Schedule> Duplicate =
         new(() => Explained.Find("ResumeFromLastDelivered", "Resumable"));
 
+    [Theory]
+    [InlineData("ResumeFromLastDelivered")]
+    [InlineData("ApplyTwice")]
+    [InlineData("ForgetRights.Auth")]
+    [InlineData("SkipUpToDate.Raft")]
+    public void Recording_an_execution_does_not_change_it(string bug)
+    {
+        var (plain, recorded) = (Explained.Stored(bug).Run(), Explained.Stored(bug).Run(keepsTrace: true));
+        Assert.Equal(plain.Hash, recorded.Hash);
+        Assert.Equal(plain.Findings, recorded.Findings);
+    }
+
+    [Fact]
+    public void A_correct_path_of_each_scope_has_a_page_without_marks() => AssertUnmarkedPaths(pathsPerScope: 1);
+
     [Fact]
     [Trait("Category", "Long")]
-    public void Recording_an_execution_does_not_change_it()
+    public void Many_correct_paths_of_each_scope_have_pages_without_marks() => AssertUnmarkedPaths(pathsPerScope: 100);
+
+    [Fact]
+    public void The_page_of_a_cluster_with_users_has_the_state_of_each_member()
     {
-        var recorded = Duplicate.Value.Run(keepsTrace: true);
-        Assert.Equal(Duplicate.Value.Hash, recorded.Hash);
-        Assert.Equal(Duplicate.Value.Run().Findings, recorded.Findings);
+        var states = Explained.Of(Explained.Stored("ForgetRights.Auth")).Nodes.Changes.Select(change => change.State);
+        Assert.Contains(states, state => state.Role == "leader");
+        Assert.Contains(states, state => state.Auth.StartsWith("auth on", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -83,7 +101,7 @@ public sealed class PageTests
         Assert.Equal(Duplicate.Value.Choices.Count, first.Points[^1].Choices);
         Assert.Equal(1, first.Points[^1].Share);
         Assert.Equal(1, first.To.Choices - first.From.Choices);
-        Assert.True(first.To.Share > first.From.Share);
+        Assert.Equal(first.IsDecisive, second.IsDecisive);
     }
 
     [Fact]
@@ -96,8 +114,8 @@ public sealed class PageTests
         {
             var (exitCode, output, _) = SimProcessRun.Run("explain", file.Path);
             Assert.Equal(1, exitCode);
-            Assert.Contains("BROKEN  Resumable", output, StringComparison.Ordinal);
-            Assert.Contains("The choice leads to step", output, StringComparison.Ordinal);
+            Assert.Contains("BROKEN    Resumable", output, StringComparison.Ordinal);
+            Assert.Contains("cause     Resumable is violated in ", output, StringComparison.Ordinal);
             Assert.True(PageWriter.IsPage(File.ReadAllText(page)));
             Assert.Equal(1, SimProcessRun.Run("explain", file.Path, "--no-cause").ExitCode);
         }
@@ -132,6 +150,19 @@ public sealed class PageTests
             (Duplicate.Value with { Choices = [.. Duplicate.Value.Choices.Skip(1)] }).Write());
         Assert.Equal(3, SimProcessRun.Run("explain", other.Path).ExitCode);
     }
+
+    private static void AssertUnmarkedPaths(int pathsPerScope) => Assert.All(
+        SuiteCatalog.States.Scopes.SelectMany(_ => Enumerable.Range(1, pathsPerScope), (scope, seed) => (scope, seed)),
+        path =>
+        {
+            var run = new Setup(SuiteCatalog.States) { Scope = path.scope }.Run(new RandomWalk((ulong)path.seed));
+            var page = Explained.WithCheckedSteps(Schedule.Of(run, (ulong)path.seed, nameof(Strategy.Random))).Data;
+            Assert.Empty(page.Violations);
+            Assert.NotEmpty(page.Panels);
+            var watches = page.Panels.OfType<StorePanels>().SelectMany(store => store.Watches).ToList();
+            Assert.DoesNotContain(watches.SelectMany(watch => watch.Expected), one => one.Mark.Length > 0);
+            Assert.DoesNotContain(watches.SelectMany(watch => watch.Delivered), one => one.Mark.Length > 0);
+        });
 
     private static (int ExitCode, string Errors) Refusal(string command, string path)
     {

@@ -22,8 +22,7 @@ public sealed class StoredScheduleTests
             .Select(static path => Path.GetRelativePath(OfReleases, path)),
     ];
 
-    private static Schedule Duplicate =>
-        Schedule.Read(File.ReadAllText(Path.Combine(OfMutants, "RepeatAfterSync.schedule.json")));
+    private static Schedule Duplicate => Explained.Stored("RepeatAfterSync");
 
     [Fact]
     public void A_schedule_that_no_longer_shows_its_bug_is_a_problem() => Assert.StartsWith(
@@ -86,13 +85,13 @@ public sealed class StoredScheduleTests
 
     /// <summary>One test, because the cases of a theory would share one core.</summary>
     [Fact]
-    public void Every_stored_schedule_has_a_page()
+    public void Every_stored_schedule_has_a_page_with_the_steps_of_its_trace()
     {
         var paths = new[] { OfMutants, CorpusTests.Folder }.SelectMany(static folder => Directory.GetFiles(folder));
         Assert.Empty(paths.AsParallel().Select(FindError).OfType<string>().ToList());
 
         static string? FindError(string path) =>
-            Record.Exception(() => Explained.Of(Schedule.Read(File.ReadAllText(path))).Page) is { } error
+            Record.Exception(() => Explained.WithCheckedSteps(Schedule.Read(File.ReadAllText(path))).Page) is { } error
                 ? $"{Path.GetFileName(path)}: {error}"
                 : null;
     }

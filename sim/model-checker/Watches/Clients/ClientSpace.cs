@@ -121,7 +121,7 @@ internal sealed class ClientSpace : ScopeSpace<ClientState, ClientAction>
     public override ClientState Next(in ClientState state, ClientAction action, StateTrace? trace)
     {
         var next = state;
-        var lines = trace is null ? null : new ClientTrace(trace, _scope, _messages);
+        var lines = trace is null ? null : new ClientTrace(trace, _scope, _messages, _oracle);
         Reached.Add(SituationOf(state, action));
         Consume(ref next, action);
         switch (action.Kind)
@@ -244,6 +244,7 @@ internal sealed class ClientSpace : ScopeSpace<ClientState, ClientAction>
     {
         trace?.AddMemberInput(member, input, ViewOf(state, member).History);
         (state.Members[(int)member], var responses) = _member.Step(state.Members[(int)member], input);
+        trace?.Observe(ViewOf(state, Leader).History);
         foreach (var response in responses)
         {
             trace?.AddResponse(member, input.Target, response);
@@ -253,7 +254,7 @@ internal sealed class ClientSpace : ScopeSpace<ClientState, ClientAction>
 
     private void StepClient(ref ClientState state, ClientAction input, ClientTrace? trace)
     {
-        trace?.AddClientInput(input);
+        trace?.AddClientInput(input, state);
         (state.Client, var outputs) = _client.Step(state.Client, input);
         Reached.Add(_client[state.Client].Situations);
         foreach (var output in outputs)
@@ -271,6 +272,7 @@ internal sealed class ClientSpace : ScopeSpace<ClientState, ClientAction>
                     break;
                 default:
                     Reached.Add(Check(ref state, output));
+                    trace?.Observe(new WatchFact.Accepted());
                     break;
             }
         }

@@ -128,7 +128,8 @@ internal sealed class ConsumerOracle(ClientScope scope, MessageTable messages)
         }
     }
 
-    private WatchResponse ResponseOf(ClientOutput output) => output.Kind == ClientOutputKind.Compacted
+    /// <summary>Converts a response or the compaction error to the model's type.</summary>
+    public WatchResponse ResponseOf(ClientOutput output) => output.Kind == ClientOutputKind.Compacted
         ? new WatchResponse.Compacted(output.Argument)
         : _responses[output.Argument];
 
