@@ -58,7 +58,7 @@ internal sealed class ConsumerOracle(ClientScope scope, MessageTable messages)
 
         var needsCreation = response is WatchResponse.Events or WatchResponse.Progress;
         Require(consumer.Next > 0 || !needsCreation, Law.AnsweredInOrder, "A watch responds before its creation.");
-        consumer.Next = (byte)CheckerOf(consumer, output.Target).Check(response, leader.Store).Next;
+        consumer.Next = (byte)CheckNext(CheckerOf(consumer, output.Target), response, leader).Next;
         switch (response)
         {
             case WatchResponse.Compacted:
@@ -132,6 +132,19 @@ internal sealed class ConsumerOracle(ClientScope scope, MessageTable messages)
     public WatchResponse ResponseOf(ClientOutput output) => output.Kind == ClientOutputKind.Compacted
         ? new WatchResponse.Compacted(output.Argument)
         : _responses[output.Argument];
+
+    /// <remarks>The state lacks the start revision, so a passed event isn't known to have been delivered.</remarks>
+    private static WatchChecker CheckNext(WatchChecker checker, WatchResponse response, MemberView leader)
+    {
+        try
+        {
+            return checker.Check(response, leader.Store);
+        }
+        catch (WatchViolationException repeated) when (repeated is { Rule: WatchRule.Unique, Unexpected: { } change })
+        {
+            throw Violated(Law.Unique, $"A watch delivered {change}, although it had already passed that change.");
+        }
+    }
 
     private void OnCreated(ref ConsumerState consumer, long revision)
     {
