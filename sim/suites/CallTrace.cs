@@ -18,7 +18,9 @@ internal static partial class CallTrace
     /// </summary>
     /// <param name="events">The events. If there is a failure, it is the last event.</param>
     /// <param name="failure">The failure; null if the test passed.</param>
-    public static List<(string Text, bool IsMarked)> Of(IReadOnlyList<TraceLine> events, Finding? failure)
+    /// <param name="places">Receives the place of each line before the failure; null for none.</param>
+    public static List<(string Text, bool IsMarked)> Of(
+        IReadOnlyList<TraceLine> events, Finding? failure, List<LogPlace>? places = null)
     {
         var lines = new List<TraceLine>();
         var shown = events.SkipLast(failure is null ? 0 : 1).Where(static line => !IsFraming(line));
@@ -47,6 +49,7 @@ internal static partial class CallTrace
                 ? $"{first}"
                 : $"{first with { What = first.What[..MaxLineLength] }}…";
             trace.Add((times == 1 ? text : $"{text} ({times} times)", isMarked));
+            places?.Add(first.Place);
             start += times;
         }
 

@@ -48,12 +48,15 @@ internal sealed record StateSuite() : Suite("States")
     public override bool HasScope(string name) => FindScope(name) is not null;
 
     /// <inheritdoc/>
-    public override SuiteRun Run(Setup setup, IChooser chooser, RunOptions options) =>
-        Run((choices, _) => SuiteRun.Guard(setup, choices, options.Seed, () => Run(setup, choices)), chooser, options);
+    public override SuiteRun Run(Setup setup, IChooser chooser, RunOptions options) => Run(
+        (choices, _) => SuiteRun.Guard(setup, choices, options.Seed, () => Run(setup, choices, options.OnPlace)),
+        chooser,
+        options);
 
-    private static SuiteRun Run(Setup setup, ChoiceStream choices)
+    private static SuiteRun Run(Setup setup, ChoiceStream choices, Action<int>? onPlace)
     {
-        var trace = new StateTrace();
+        var order = 0;
+        var trace = new StateTrace((_, _) => onPlace?.Invoke(order++));
         var violation = (FindScope(setup.Scope) ?? AllScopes[0]).CreateSpace().Walk(choices, trace);
         foreach (var line in trace.Lines)
         {

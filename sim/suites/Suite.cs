@@ -55,4 +55,8 @@ internal abstract record Suite(string Name)
 /// <param name="KeepsTrace">Whether to record the trace.</param>
 /// <param name="ChecksDeterminism">Whether to run the execution twice and compare the runs.</param>
 /// <param name="Seed">The seed for error messages; null if no seed determines the execution.</param>
-internal readonly record struct RunOptions(bool KeepsTrace = false, bool ChecksDeterminism = false, ulong? Seed = null);
+internal readonly record struct RunOptions(bool KeepsTrace = false, bool ChecksDeterminism = false, ulong? Seed = null)
+{
+    /// <inheritdoc cref="MessageLog.OnPlace"/>
+    public Action<int>? OnPlace { get; init; }
+}

@@ -35,7 +35,10 @@ internal sealed record TestSuite(string Name, Func<SimWorld, Task> Test, IReadOn
     /// <inheritdoc/>
     public override SuiteRun Run(Setup setup, IChooser chooser, RunOptions options)
     {
-        var recorder = options.KeepsTrace ? new TraceRecorder { FormatPayload = MessageFormat.OfPayload } : null;
+        var log = options.KeepsTrace ? new MessageLog { OnPlace = options.OnPlace } : null;
+        var recorder = log is null
+            ? null
+            : new TraceRecorder { FormatPayload = MessageFormat.OfPayload, Messages = log };
         var report = TestExecution.Run(RunTestAsync, chooser, Bounds, recorder, seed: options.Seed);
         if (options.ChecksDeterminism && report.Broken is null)
         {

@@ -33,7 +33,7 @@ internal sealed record WorkloadSuite(string Name, IReadOnlyDictionary<string, Wo
     {
         var workload = setup.Workload ?? Generate(setup, choices);
         var workloadChoices = choices.Made.Count;
-        var log = options.KeepsTrace ? new MessageLog() : null;
+        var log = options.KeepsTrace ? new MessageLog { OnPlace = options.OnPlace } : null;
         setup = setup with { Workload = workload };
         var run = SuiteRun.Guard(setup, choices, options.Seed, () =>
             Check(setup, Execution.Run(workload, choices, setup.Mutant, log, steps, options.Seed), log));

@@ -3,12 +3,18 @@ namespace Vigil.Sim.Engine;
 /// <summary>Records the messages of one execution, to explain it. Recording does not change an execution.</summary>
 internal sealed class MessageLog
 {
+    /// <summary>The <see cref="LogPlace.Order"/> that <see cref="OnPlace"/> receives when a test fails.</summary>
+    public const int Failure = -1;
+
     private readonly List<MessageRecord> _messages = [];
     private readonly SortedDictionary<long, LogPlace> _history = [];
     private Scheduler? _scheduler;
     private long _seq;
     private int _order;
     private int _calls;
+
+    /// <summary>Receives the <see cref="LogPlace.Order"/> of each event while it happens; null for none.</summary>
+    public Action<int>? OnPlace { get; init; }
 
     /// <summary>Every message, in the order in which they were sent.</summary>
     public IReadOnlyList<MessageRecord> Messages => _messages;
@@ -39,6 +45,7 @@ internal sealed class MessageLog
     internal LogPlace Here()
     {
         var scheduler = _scheduler ?? throw new InvalidOperationException("The message log has no scheduler.");
+        OnPlace?.Invoke(_order + 1);
         return new LogPlace(_seq, ++_order, scheduler.Choices.Made.Count, scheduler.Now);
     }
 }

@@ -208,6 +208,7 @@ internal sealed class TestExecution
     /// <summary>Records the first failure and ends the execution: later failures may be mere consequences.</summary>
     private void Break(Broken broken)
     {
+        World.Trace?.Messages.OnPlace?.Invoke(MessageLog.Failure);
         _broken ??= broken.Key == Broken.Escape && _replay is not null
             ? broken with { Message = $"{broken.Message} {World.OtherMode}" }
             : broken;

@@ -25,6 +25,7 @@ internal sealed class Execution : ConformanceCheck
     private Execution(SimWorld world, Workload workload, ActiveMutant mutants, MessageLog? log, StepTrace? trace)
         : base(world, workload, log is null ? null : log.Recorded)
     {
+        History.Log = log;
         _scheduler = world.Scheduler;
         _choices = _scheduler.Choices;
         _network = world.Network;

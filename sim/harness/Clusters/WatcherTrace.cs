@@ -42,7 +42,10 @@ internal sealed class WatcherTrace
     public ExecutionHistory Annotate(ExecutionHistory history, IReadOnlyList<Violation> violations)
     {
         var notes = Explaining(history, violations).Select(
-            static change => new HistoryNote(change.Place.Seq, change.Server, () => change.Text, IsViolation: false));
+            static change => new HistoryNote(change.Place.Seq, change.Server, () => change.Text, IsViolation: false)
+            {
+                Place = change.Place,
+            });
         return history with { Notes = [.. history.Notes, .. notes] };
     }
 

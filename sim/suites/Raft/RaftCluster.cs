@@ -97,7 +97,9 @@ internal sealed class RaftCluster : IEntropy
     {
         if (Scope.KeepsTrace)
         {
-            _trace.Add(new RaftEvent(Running ?? "outside", line.ToStringAndClear(), Choices.Made.Count, violated));
+            Scope.OnPlace?.Invoke(_trace.Count);
+            _trace.Add(new RaftEvent(
+                _trace.Count, Running ?? "outside", line.ToStringAndClear(), Choices.Made.Count, violated));
         }
     }
 

@@ -23,13 +23,17 @@ internal sealed record RaftReport(
     int HealingTicks,
     IReadOnlyList<RaftEvent> Trace) : IExecution
 {
+    /// <summary>The event of each step of the printed trace.</summary>
+    public IReadOnlyList<RaftEvent> Printed { get; init; } = [];
+
     /// <summary>The steps, each of which is a line of the trace; then the choices other than 0.</summary>
     public (int, int) Size => (Steps, Choices.Count(static choice => choice.Value > 0));
 }
 
 /// <summary>A line of the trace.</summary>
+/// <param name="Order">Its index among all events of the execution.</param>
 /// <param name="Process">The node whose step it belongs to.</param>
 /// <param name="Text">What happened.</param>
 /// <param name="Choices">The number of choices before it.</param>
 /// <param name="Violated">The law whose violation it reports; null for other lines.</param>
-internal sealed record RaftEvent(string Process, string Text, int Choices, RaftLaw? Violated);
+internal sealed record RaftEvent(int Order, string Process, string Text, int Choices, RaftLaw? Violated);

@@ -24,6 +24,9 @@ internal sealed record RaftScope
 
     /// <summary>Whether to record the trace.</summary>
     public bool KeepsTrace { get; init; }
+
+    /// <summary>Receives the <see cref="RaftEvent.Order"/> of each event while it happens; null for none.</summary>
+    public Action<int>? OnPlace { get; init; }
 }
 
 /// <summary>The main subject of the clients and faults in an execution.</summary>

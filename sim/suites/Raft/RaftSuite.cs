@@ -57,6 +57,7 @@ internal sealed record RaftSuite() : Suite("Raft")
             ReadMode = setup.Mutant.Reads,
             NumbersReadsFromOne = setup.Mutant.Option == BugOption.ReadsFromOne,
             KeepsTrace = options.KeepsTrace,
+            OnPlace = options.OnPlace,
         };
         choices.Owner = setup.HasOptionalOperations ? static () => "" : null;
         var report = new RaftWorld(choices, scope).Run();
@@ -69,7 +70,7 @@ internal sealed record RaftSuite() : Suite("Raft")
         var events = RaftTrace.Condense([.. report.Trace.Take(end)]);
         return new SuiteRun(setup, report.Choices, report.Hash, [.. findings])
         {
-            Report = report,
+            Report = options.KeepsTrace ? report with { Printed = events } : report,
             Steps = failure?.Step ?? report.Steps,
             Trace = [.. events.Select(static line => (line.Text, line.Violated is not null))],
             Events = [.. events.Select(RaftTrace.ToTraceLine)],

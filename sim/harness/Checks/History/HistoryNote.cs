@@ -1,3 +1,5 @@
+using Vigil.Sim.Engine;
+
 namespace Vigil.Sim.Harness;
 
 /// <summary>A line of a story that no law looks at.</summary>
@@ -5,4 +7,8 @@ namespace Vigil.Sim.Harness;
 /// <param name="Who">The name of a client or a server.</param>
 /// <param name="What">Formats what it did; only failures need that.</param>
 /// <param name="IsViolation">Whether it is the moment at which a check inside the execution failed.</param>
-internal sealed record HistoryNote(long Seq, string Who, Func<string> What, bool IsViolation);
+internal sealed record HistoryNote(long Seq, string Who, Func<string> What, bool IsViolation)
+{
+    /// <summary>Its place among the messages; the default value if they are not recorded.</summary>
+    public LogPlace Place { get; init; }
+}

@@ -1,4 +1,5 @@
 using Vigil.Model;
+using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.Harness;
 
@@ -32,6 +33,9 @@ internal sealed class HistoryRecorder(TimeProvider time, int serverDrift = 0)
 
     /// <summary>Called with the sequence number of each record; null for none.</summary>
     public Action<long>? OnRecorded { get; init; }
+
+    /// <summary>Gives each note its place among the messages; null if they are not recorded.</summary>
+    public MessageLog? Log { get; set; }
 
     /// <summary>Called with the description of each fault and of its end; null for no callback.</summary>
     public Action<string>? OnFault { get; init; }
@@ -212,7 +216,7 @@ internal sealed class HistoryRecorder(TimeProvider time, int serverDrift = 0)
     {
         if (!_isOver)
         {
-            _notes.Add(note);
+            _notes.Add(Log is null ? note : note with { Place = Log.Here() });
         }
     }
 }

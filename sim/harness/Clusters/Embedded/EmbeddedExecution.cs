@@ -37,7 +37,7 @@ internal sealed class EmbeddedExecution
     public EmbeddedExecution(SimWorld world, Workload workload, MessageLog? log)
     {
         (_world, _workload) = (world, workload);
-        _history = new HistoryRecorder(world.Clock) { OnRecorded = log is null ? null : log.Recorded };
+        _history = new HistoryRecorder(world.Clock) { OnRecorded = log is null ? null : log.Recorded, Log = log };
         _watchers = log is null ? null : WatcherTrace.Of(log);
         _app = new EmbeddedApp(world.Scheduler, workload.World, Fail)
         {
