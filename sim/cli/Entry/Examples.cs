@@ -47,6 +47,7 @@ internal static class Examples
             "replay --seed 0x3 --mutant RepeatAfterSync",
             "replay MyTests.dll --filter Cache --seed 0x2a --from 0x1",
             "replay --debug failures/MyTests_Cache.schedule.json",
+            "replay --debug --step 7 failures/RepeatAfterSync-*.schedule.json",
             "replay --test failures/RepeatAfterSync-*.schedule.json",
         ],
         ["run"] =

@@ -39,8 +39,14 @@ internal static class ReplayCommand
 
     private static readonly Option<bool> Debug = new("--debug")
     {
-        Description = "For a failure of your own test: wait for a debugger to attach, and break at the first step that "
-            + "causes the failure.",
+        Description = "Wait for a debugger to attach. Break at the response that violates the property, or, in your "
+            + "own test, at the first step that causes the failure.",
+    };
+
+    private static readonly Option<int?> Step = new("--step")
+    {
+        Description = "With --debug, for Vigil's own simulation: break at this step of the trace instead.",
+        HelpName = "number",
     };
 
     public static Command Create()
@@ -53,7 +59,7 @@ internal static class ReplayCommand
         {
             PathArgument, HangReport.StepSeconds,
         };
-        Option[] ofFile = [RecordedSchedule.Exact, AsTest, Debug];
+        Option[] ofFile = [RecordedSchedule.Exact, AsTest, Debug, Step];
         Option[] ofSeed = [Seed, From, RunCommand.By];
         var ofVigil = SetupOptions.All;
         Option[] ofTests =
@@ -66,6 +72,7 @@ internal static class ReplayCommand
         Add("By seed, without an assembly", ofVigil);
         Add("By seed, with a test assembly", ofTests);
         command.Excludes(AsTest, "has no effect with --test.", RecordedSchedule.Exact, Debug);
+        command.Needs(Debug, "only has an effect with --debug.", Step);
         command.Excludes(Seed, "is for a schedule file, and has no effect with --seed.", ofFile);
         command.Needs(Seed, "only has an effect with --seed.", [.. ofSeed, .. ofVigil, .. ofTests]);
         command.Needs(PathArgument, "applies only to your own tests. Specify a test assembly.", ofTests);
@@ -95,11 +102,19 @@ internal static class ReplayCommand
                 return PrintTest(path);
             }
 
-            var mode = parsed.GetValue(Debug) ? ReplayMode.Debugs : ReplayMode.Plain;
-            return RecordedTest.IsIn(path) ? await RecordedTest.RunAsync(path, mode, RecordedTest.Print, stop)
-                : mode == ReplayMode.Debugs ? SearchOptions.ReportError(
-                    $"--debug applies only to your own tests, and {path} is not the schedule of such a test.")
-                : RecordedSchedule.Run(path, parsed, found => Print(path, found));
+            var (debugs, step) = (parsed.GetValue(Debug), parsed.GetValue(Step));
+            if (!RecordedTest.IsIn(path))
+            {
+                return RecordedSchedule.Run(path, parsed, found => debugs
+                    ? DebugReplay.Run(found.Schedule, step, () => Print(path, found), stop)
+                    : Print(path, found));
+            }
+
+            var mode = debugs ? ReplayMode.Debugs : ReplayMode.Plain;
+            return step is null
+                ? await RecordedTest.RunAsync(path, mode, RecordedTest.Print, stop)
+                : SearchOptions.ReportError(
+                    $"--step applies only to Vigil's own simulation, but {path} is from a test. Omit --step.");
         });
         return command;
 

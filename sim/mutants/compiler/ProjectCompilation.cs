@@ -17,6 +17,13 @@ internal static class ProjectCompilation
         global using System.Threading.Tasks;
         """;
 
+    /// <summary>As in the projects: a Debug build keeps local variables for a debugger.</summary>
+#if DEBUG
+    private const OptimizationLevel Optimization = OptimizationLevel.Debug;
+#else
+    private const OptimizationLevel Optimization = OptimizationLevel.Release;
+#endif
+
     /// <summary>How sources are parsed.</summary>
     public static readonly CSharpParseOptions Parsing = new(LanguageVersion.Preview);
 
@@ -30,7 +37,7 @@ internal static class ProjectCompilation
                 references,
                 new CSharpCompilationOptions(
                     OutputKind.DynamicallyLinkedLibrary,
-                    optimizationLevel: OptimizationLevel.Release,
+                    optimizationLevel: Optimization,
                     checkOverflow: true,
                     nullableContextOptions: NullableContextOptions.Enable,
                     allowUnsafe: true,
