@@ -45,7 +45,10 @@ internal sealed class ExpiryScenario(Target target, ModelStore model, StoreRunne
         var expired = deleted.ConvertAll(key => model.State.Get(key)?.Lease ?? 0);
         if (!expired.Order().SequenceEqual(expiring.Order()))
         {
-            throw new BrokenException($"{expired.Count} leases expired, instead of the {expiring.Count()} due leases.");
+            var (early, late) = (expired.Except(expiring), expiring.Except(expired));
+            throw new BrokenException(
+                $"{expired.Count} leases expired, and {expiring.Count()} were due. "
+                    + $"Expired early: [{string.Join(", ", early)}]. Not expired: [{string.Join(", ", late)}].");
         }
 
         expired.ForEach(lease => model.Apply(new LeaseRevokeRequest(lease)));

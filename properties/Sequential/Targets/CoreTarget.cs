@@ -41,11 +41,16 @@ internal sealed class CoreTarget(SequentialCase test, ModelStore model, List<obj
 
     public override Task RestartAsync()
     {
-        var before = (_store.Hash().Value, _store.ListLeases().Count);
+        var before = (Hash: _store.Hash().Value, Leases: _store.ListLeases().Count);
         _store = _store.Copy(_store.Options);
-        return (_store.Hash().Value, _store.ListLeases().Count) == before
+        var after = (Hash: _store.Hash().Value, Leases: _store.ListLeases().Count);
+        var difference =
+            after.Hash != before.Hash ? $"the hash {after.Hash:x8} instead of {before.Hash:x8}"
+            : after.Leases != before.Leases ? $"{after.Leases} leases instead of {before.Leases}"
+            : null;
+        return difference is null
             ? DisconnectAsync()
-            : throw new BrokenException("A store and the store from its snapshot differ in hash or leases.");
+            : throw new BrokenException($"The store from a snapshot has {difference}.");
     }
 
     /// <summary>The store has no clock, so this method does the work of the server's progress timer.</summary>

@@ -154,8 +154,15 @@ internal sealed class LongLivedStore(
             .Select(static kv => KeyValuePair.Create($"{kv.Key}", (kv.ModRevision, $"{kv.Value}")));
         if (!found.SequenceEqual(_model))
         {
-            world.Fail(Reopens, "The contents of the store differ from the acknowledged writes.");
+            world.Fail(
+                Reopens,
+                "The contents of the store differ from the acknowledged writes. "
+                    + $"Unexpected: {First(found.Except(_model))}. Missing: {First(_model.Except(found))}.");
         }
+
+        static string First(IEnumerable<KeyValuePair<string, (long Revision, string Value)>> pairs) => pairs
+            .Select(static pair => $"{pair.Key} (mod {pair.Value.Revision}, {pair.Value.Value.Length} characters)")
+            .FirstOrDefault("nothing");
     }
 
     private async Task KillAsync()

@@ -296,7 +296,8 @@ internal sealed class StoreTest : IStoreTarget
         _world.Log("store", () => $"{(isOk ? "completes" : "rejects")} {request}");
         if (isOk == (_model.Apply(request) is RefusedResponse))
         {
-            _world.Fail(Law.Compatible.Name, $"the model differs about {request}");
+            _world.Fail(
+                Law.Compatible.Name, $"The store {(isOk ? "completed" : "rejected")} {request}, unlike the model.");
         }
     }
 

@@ -17,6 +17,20 @@ public sealed class UncheckedHistoryTests
     }
 
     [Fact]
+    public void A_wrong_response_is_reported_with_the_field_that_differs()
+    {
+        var (key, value) = (Blob.Utf8("a"), Blob.Utf8("1"));
+        var recorder = new HistoryRecorder(TimeProvider.System);
+        recorder.Return(recorder.Invoke(0, new PutRequest(key, value)), Outcome.Ok(new PutResponse(2, PrevKv: null)));
+        var wrong = new RangeResponse(2, [new KeyValue(key, value, 2, 2, 1)], Count: 2, More: false);
+        recorder.Return(recorder.Invoke(0, new RangeRequest(KeyRange.Of(key))), Outcome.Ok(wrong));
+
+        var violation = Assert.Single(new HistoryOracle().Judge(recorder.Finish(2, converged: true)).Violations);
+
+        Assert.EndsWith("in the response, Count is 2 instead of 1.", violation.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_later_version_decides_among_many_unknown_writes()
     {
         const int AppliedPuts = 12;

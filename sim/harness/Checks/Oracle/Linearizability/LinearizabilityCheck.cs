@@ -1,3 +1,5 @@
+using Vigil.Model;
+
 namespace Vigil.Sim.Harness;
 
 /// <summary>
@@ -147,6 +149,11 @@ internal sealed class LinearizabilityCheck
         {
             text = $"{operation} returned \"{ResponseText.Of(actual)}\", but according to the order of writes, "
                 + $"the correct response at revision {failure.Revision} is \"{ResponseText.Of(expected)}\".";
+            if (expected.GetType() == actual.GetType()
+                && Difference.Of(expected with { Revision = actual.Revision }, actual) is { } difference)
+            {
+                text += $" The first difference: {difference}.";
+            }
         }
 
         return new Violation(Law.LinearizableRevisions, text ?? $"{operation} can't be explained.")
