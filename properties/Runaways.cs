@@ -17,7 +17,7 @@ public sealed class Runaways
         var property = typeof(CompactionErrors).GetMethod(test)!;
         var stepTime = TimeSpan.FromSeconds(5);
         var (_, failure, _) = await PropertyRun.RunAsync(property, [], "ReadForever", stepTime: stepTime);
-        Assert.Matches(@"(?s)^BROKEN [^\n]* does not end[^\n]*It has run for 5 s.*\nby seed .*ReadForever", failure);
+        Assert.Matches(@"(?s)^BROKEN .* does not end[^\n]*It has run for 5 s.*\nby seed .*ReadForever", failure);
     }
 
     /// <summary>Only the end of its process stops such a step, so the property runs in another process.</summary>

@@ -42,7 +42,8 @@ public sealed class EveryState(ITestOutputHelper output)
         output.WriteLine($"{scope.Bounds}\n{result}");
         if (result.Counterexample is { } found)
         {
-            Assert.Fail(LawAsserts.Failures.Report(scope, found).Report);
+            var (schedule, report) = LawAsserts.Failures.Report(scope, found);
+            LawAsserts.Fail(report, schedule.Hash);
         }
 
         if (result.Flaw is { } flaw)

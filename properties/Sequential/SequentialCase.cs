@@ -42,6 +42,6 @@ internal sealed record SequentialCase
 
     public StoreOptions ToStoreOptions() => IsSmall ? Limits with { Scale = StoreScale.Small } : Limits;
 
-    public override string ToString() =>
-        string.Join('\n', Steps.Select(Records.Describe).Prepend(Records.Describe(this with { Steps = [] })));
+    public override string ToString() => Records.Describe(this with { Steps = [] })
+        + string.Concat(Steps.Select(static (step, index) => $"\n{index + 1,3}  {Records.Describe(step)}"));
 }

@@ -51,5 +51,5 @@ internal static class SequentialProperties
         Case.Generate(choices => generate(new WorkloadRandom(choices))).Shrinking();
 
     private static Property Holds(SequentialResult result) =>
-        (result.Failure is null).Label($"{CheckName}: {result.Failure}");
+        (result.Failure is null).Label($"{result.Failure}");
 }

@@ -51,7 +51,7 @@ internal sealed class SequentialResult
                 ? new ClientTarget(world, test, model, result.UsedOptions) { History = history }
                 : new EmbeddedTarget(world, test, model, result.UsedOptions) { History = history }),
             seed: null);
-        result.Failure ??= broken?.Message;
+        result.Failure ??= broken is null ? null : Describe($"{Law.InvariantHeld.Name}: {broken.Message}");
         return result;
 
         async Task RunAsync(Target target)
@@ -63,10 +63,24 @@ internal sealed class SequentialResult
             }
             catch (Exception failure)
             {
-                var place = result.Stats.Count < test.Size ? $"step {result.Stats.Count + 1}" : "after the last step";
-                var isViolation = failure is BrokenException or Model.WatchViolationException;
-                result.Failure = $"{test.Target}, {place}: {(isViolation ? failure.Message : failure)}";
+                result.Failure = Describe(failure switch
+                {
+                    BrokenException when Law.All.Any(law => failure.Message.Split(':')[0] == law.Name) =>
+                        failure.Message,
+                    BrokenException => $"{SequentialProperties.CheckName}: {failure.Message}",
+                    Model.WatchViolationException violation => $"{violation.Rule}: {violation.Message}",
+                    _ => $"{Law.InvariantHeld.Name}: {failure}",
+                });
             }
+        }
+
+        // The guarantee comes first, as in the reports of the suites. The place precedes a stack trace.
+        string Describe(string violation)
+        {
+            var place = result.Stats.Count < test.Size ? $"in step {result.Stats.Count + 1}" : "after the last step";
+            var lines = violation.ReplaceLineEndings("\n").Split('\n', 2).ToList();
+            lines.Insert(1, $"{SequentialProperties.CheckName}: The target {test.Target} fails {place}.");
+            return string.Join('\n', lines);
         }
     }
 }

@@ -46,7 +46,7 @@ internal sealed class Executions(Case test, IReadOnlyList<SuiteRun> runs)
         return false.Label($"{found.Finding}");
     }
 
-    /// <summary>Shrinks the schedule of the smallest case, and saves it with its page.</summary>
+    /// <summary>Shrinks the schedule of the smallest case, saves it with its page, and writes the report.</summary>
     private string Describe(Failure found, PropertyRun property)
     {
         var setup = found.Run.Setup with { Laws = [found.Finding.Law] };
@@ -57,14 +57,13 @@ internal sealed class Executions(Case test, IReadOnlyList<SuiteRun> runs)
         };
         var saved = failures.Report(failure, property.Seed, $"{test.Strategy}", bySeed: null);
         var replay = FailureText.CommandFor($"{saved.Path}", Repository.Simulator);
-
-        // The message of the test already starts with the label of the case.
-        var violations = FailureText.Violations(saved.Run).Except([$"{found.Finding}"]);
-        return string.Concat(violations.Select(static text => Section("BROKEN", text)))
+        return Head(FailureText.Violations(saved.Run), property.Seed, $"{test.Strategy}")
+            + Section("input", failure.IsRunaway ? $"{test}" : "")
             + Section("shrunk", $"from {property.FirstFailure?.Size} steps to {test.Workload.Size}")
             + FailureText.Details(saved.Run, saved.Schedule)
             + (failure.IsRunaway ? "" : FailurePipeline.Describe("Writing the page", SavePage))
             + Section("replay", replay)
+            + BySeed(property.Command)
             + saved.Notes;
 
         string SavePage()

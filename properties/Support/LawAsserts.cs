@@ -74,11 +74,15 @@ internal static class LawAsserts
 
             var command = hasEnded ? null : search.CommandFor(Repository.Simulator, failure.Seed);
             var where = FailureSections.Section("suite", $"{suite} {scope}");
-            Assert.Fail($"{failure}{where}{FailureSections.BySeed(command)}");
+            Fail($"{failure}{where}{FailureSections.BySeed(command)}", failure.Hash);
         }
 
         return result;
     }
+
+    /// <summary>Fails with the <see cref="ShortReport"/> of an execution, whose hash names the whole report.</summary>
+    public static void Fail(string report, ulong hash) =>
+        Assert.Fail(ShortReport.Of(report, whole => Save($"{hash:x16}-report.txt", whole)));
 
     /// <summary>Writes a file to the repository's folder <c>failures</c>, and returns its path.</summary>
     public static string Save(string name, string text)
@@ -93,7 +97,7 @@ internal static class LawAsserts
         var result = search.Run(onRun);
         if (result.Failure is { } failure)
         {
-            Assert.Fail(search.Report(failure, result.Seed, Failures).Report);
+            Fail(search.Report(failure, result.Seed, Failures).Report, failure.Hash);
         }
 
         return result.Executions;

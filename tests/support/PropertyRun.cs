@@ -108,7 +108,7 @@ internal sealed class PropertyRun(SeededRun seeded)
     /// <summary>Notes a case that has failed. The first one is printed at once, unless the test expects it.</summary>
     /// <param name="check">The name of the check.</param>
     /// <param name="size">The size of the case.</param>
-    /// <param name="message">The violation, which starts with the name of the check and a colon.</param>
+    /// <param name="message">The violation, which has the name of the check and a colon.</param>
     public void NoteFailure(string check, int size, string message)
     {
         if (FirstFailure is null && ExpectedCheck is null)
@@ -120,11 +120,12 @@ internal sealed class PropertyRun(SeededRun seeded)
     }
 
     /// <summary>Runs a case that is not part of a suite under the watchdog.</summary>
+    /// <remarks>A replay runs only the shrunk case.</remarks>
     /// <param name="check">The name of the check.</param>
     /// <param name="size">The size of the case.</param>
     /// <param name="run">Runs the case, and returns its violation or null.</param>
     /// <returns>The violation; null if the case passes. A runaway doesn't replace an earlier failure.</returns>
-    public string? Guard(string check, int size, Func<string?> run)
+    public string? Guard(string check, int size, Func<string?> run) => seeded.RunCase(() =>
     {
         string? failure = null;
         try
@@ -134,16 +135,16 @@ internal sealed class PropertyRun(SeededRun seeded)
         catch (RunawayException runaway)
         {
             HasRunaway = true;
-            failure = FirstFailure is null ? runaway.Message : null;
+            failure = FirstFailure is null ? $"{check}: {runaway.Message}" : null;
         }
 
         if (failure is not null)
         {
-            NoteFailure(check, size, $"{check}: {failure}");
+            NoteFailure(check, size, failure);
         }
 
         return failure;
-    }
+    });
 
     private static MethodInfo Reloaded(Type type, string method) =>
         WithBugs.Value.LoadFromAssemblyName(type.Assembly.GetName()).GetType(type.FullName ?? "")?.GetMethod(method)

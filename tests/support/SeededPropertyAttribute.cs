@@ -1,4 +1,5 @@
 using System.Reflection;
+using Vigil.Sim.Engine;
 using Xunit.Sdk;
 
 namespace Vigil.Tests.Support;
@@ -15,6 +16,9 @@ public sealed class SeededPropertyAttribute : Sim.FsCheck.SeededPropertyAttribut
         MethodInfo property, object[] constructorArguments, TestOutputHelper log)
     {
         var (output, failure, _) = await PropertyRun.RunAsync(property, constructorArguments, Budget.Mutant, log: log);
-        return (output, failure);
+        return (output, failure is null ? null : ShortReport.Of(failure, Save));
+
+        string Save(string report) =>
+            TestSettings.OfProcess().SaveText($"{property.ReflectedType}.{property.Name}", "report", report);
     }
 }

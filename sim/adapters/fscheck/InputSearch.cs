@@ -13,10 +13,14 @@ internal sealed class InputSearch(MethodInfo property, int? executions, ulong se
 {
     private readonly ConcurrentDictionary<Exception, int> _failedChecks = new();
     private ulong _searchSeed = seed;
+    private ulong _seedOfInput = seed;
     private bool _hasRunaway;
     private int _checks;
     private int _firstCheckOfInput;
     private int _firstCheckOfNextInput;
+
+    /// <summary>Gets the results of the cases that the property runs without <c>Check</c>.</summary>
+    public ShrinkPath Cases { get; init; } = new(recorded: []);
 
     /// <summary>Gets or sets a function that describes the failure of the input that is running.</summary>
     public Func<string>? DescribeCurrent { get; set; }
@@ -33,9 +37,16 @@ internal sealed class InputSearch(MethodInfo property, int? executions, ulong se
     };
 
     /// <summary>Describes how to reach the final input and its failed check again.</summary>
-    public PropertyInput Record(TestResult.Failed result, SimulationFailedException check)
+    /// <param name="result">FsCheck's result.</param>
+    /// <param name="check">The check that failed for the final input; null if the failure has another cause.</param>
+    public PropertyInput Record(TestResult.Failed result, SimulationFailedException? check)
     {
         var (shrunk, random, size) = (result.Item3, result.Item6, result.Item7);
+        if (check is null)
+        {
+            return new PropertyInput(Format(shrunk), random.Seed, random.Gamma, size, _seedOfInput, Cases.Failed);
+        }
+
         var path =
             from index in _failedChecks.Values
             where index >= _firstCheckOfInput && index <= _failedChecks[check]
@@ -82,6 +93,8 @@ internal sealed class InputSearch(MethodInfo property, int? executions, ulong se
             return;
         }
 
+        Cases.EndGeneratedInput();
+        _seedOfInput = _searchSeed;
         _firstCheckOfInput = _firstCheckOfNextInput;
         _firstCheckOfNextInput = _checks;
 

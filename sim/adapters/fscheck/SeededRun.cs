@@ -13,6 +13,9 @@ namespace Vigil.Sim.FsCheck;
 /// <summary>Runs a method that has a <see cref="SeededPropertyAttribute"/>, and reports its failure.</summary>
 internal sealed class SeededRun
 {
+    /// <summary>The strategy in the schedule of a failure outside <c>Check</c>, which has only an input.</summary>
+    private const string InputOnly = "Input";
+
     private static readonly AsyncLocal<SeededRun?> Running = new();
 
     private readonly MethodInfo _property;
@@ -20,7 +23,7 @@ internal sealed class SeededRun
     private readonly TestSettings _settings;
     private readonly int? _executions;
     private readonly SimulationSchedule? _recorded;
-    private readonly InputSearch _search;
+    private InputSearch _search;
 
     /// <exception cref="FormatException">The seed or the number of executions is invalid.</exception>
     /// <exception cref="ScheduleFormatException">The schedule file can't be read.</exception>
@@ -62,14 +65,14 @@ internal sealed class SeededRun
         _executions is { } count ? [$"{TestSettings.ExecutionsVariable}={count}", .. Variables] : [.. Variables];
 
     /// <summary>Gets the classes that must have a minimum share of the inputs.</summary>
-    public RequiredShares Shares { get; } = new();
+    public RequiredShares Shares { get; private set; } = new();
 
     /// <summary>Gets the values of the shrunk input; empty unless the search has found a failure.</summary>
     public object[] FailingInput { get; private set; } = [];
 
     /// <summary>
-    /// Gets or sets a function that adds text to the failure message. A failing input sets it. Only the function of
-    /// the final shrunk input is called, once.
+    /// Gets or sets a function that writes the report of a failure outside <c>Check</c>, with its commands. A failing
+    /// input sets it. Only the function of the final shrunk input is called, once.
     /// </summary>
     public Func<string>? DescribeFailure
     {
@@ -95,7 +98,7 @@ internal sealed class SeededRun
             // FsCheck blocks on asynchronous properties, which could deadlock in xunit's synchronization context.
             return await Task.Run(() => Replay(config, instance) is { } failure
                 ? ("", failure)
-                : SearchWithinLimits(config, instance));
+                : Search(config, instance));
         }
         catch (TargetInvocationException thrown) when (thrown.InnerException is { } generatorError)
         {
@@ -106,6 +109,9 @@ internal sealed class SeededRun
             await (lifetime?.DisposeAsync() ?? Task.CompletedTask);
         }
     }
+
+    /// <inheritdoc cref="ShrinkPath.Run"/>
+    public string? RunCase(Func<string?> run) => _search.Cases.Run(run);
 
     /// <summary>Prints the first failure of the property, before FsCheck shrinks it.</summary>
     public void Announce(string failure) => Console.Error.Write(Found($"{Name}: {failure}", Seed) + BySeed(Command));
@@ -135,9 +141,14 @@ internal sealed class SeededRun
             return null;
         }
 
-        if (schedule.Input is not { FailedChecks.Count: > 0 } input)
+        if (schedule.Input is not { } input || (input.FailedChecks.Count == 0 && schedule.Strategy != InputOnly))
         {
             return Report($"{_settings.Schedule} can't be replayed, because it records no input.");
+        }
+
+        if (schedule.Strategy == InputOnly)
+        {
+            return ReplayInput(config, instance, input);
         }
 
         var replay = new InputReplay(
@@ -153,21 +164,33 @@ internal sealed class SeededRun
         return replay.Failure is { } failure ? SaveAndReport(failure, input) : null;
     }
 
-    private (string Output, string? Failure) SearchWithinLimits(Config config, object? instance)
+    /// <summary>Replays a failure outside <c>Check</c>. Without recorded cases, the input is shrunk again.</summary>
+    private string? ReplayInput(Config config, object? instance, PropertyInput input)
+    {
+        var cases = new ShrinkPath(input.FailedChecks);
+        _search = new InputSearch(_property, _executions, input.SearchSeed, Announce) { Cases = cases };
+        var original = config.WithReplay(input.RandomSeed, input.RandomGamma, input.Size).WithMaxTest(1);
+        var result = RunPass(original, instance);
+        return result is TestResult.Failed failed && cases.IsConfirmed ? ReportFailure(config, instance, failed) : null;
+    }
+
+    private TestResult RunPass(Config config, object? instance)
     {
         if (Limits is null)
         {
-            return Search(config, instance);
+            return _search.Run(config, instance);
         }
 
-        (string, string?) result = default;
-        Watchdog.Within(Limits, () => result = Search(config, instance));
-        return result;
+        TestResult? result = null;
+        Watchdog.Within(Limits, () => result = _search.Run(config, instance));
+        return result!;
     }
 
     private (string Output, string? Failure) Search(Config config, object? instance)
     {
-        var result = _search.Run(config, instance);
+        // The inputs of a replay that passed don't count.
+        (_search, Shares) = (new InputSearch(_property, _executions, Seed, Announce), new RequiredShares());
+        var result = RunPass(config, instance);
         if (result is not TestResult.Failed failed)
         {
             var summary = Runner.onFinishedToString("", result);
@@ -175,18 +198,52 @@ internal sealed class SeededRun
             return (summary, problem is null ? null : Report(problem));
         }
 
-        var (data, original, shrunk, outcome) = (failed.Item1, failed.Item2, failed.Item3, failed.Item4);
+        var (data, original) = (failed.Item1, failed.Item2);
+        var saved = data.NumberOfShrinks == 0 ? "" : FailurePipeline.Describe("Saving the original input", () =>
+            Section("original", _settings.SaveText(Name, "original", _search.Format(original))));
+        var output = $"Input {data.NumberOfTests} failed. Shrink steps: {data.NumberOfShrinks}.\n{saved}";
+        return (output, ReportFailure(config, instance, failed));
+    }
+
+    private string ReportFailure(Config config, object? instance, TestResult.Failed failed)
+    {
+        var (data, shrunk, exception) = (failed.Item1, failed.Item3, ((Outcome.Failed)failed.Item4).Item);
         FailingInput = [.. shrunk];
-        var output = $"Input {data.NumberOfTests} failed. Shrink steps: {data.NumberOfShrinks}.\n"
-            + Section("original", _search.Format(original));
-        var exception = ((Outcome.Failed)outcome).Item;
-        var description = _search.DescribeFinal is { } describe
-            ? $"\n{FailurePipeline.Describe("Describing the failure", describe).TrimEnd()}\n"
-            : "";
-        var failure = _search.FindCheck(exception) is { } check
-            ? ShrinkSchedule(config, instance, check.Failure, _search.Record(failed, check)) + description
-            : Report(DescribeCause(data, exception), Section("input", _search.Format(shrunk)) + description);
-        return (output, failure);
+        var check = _search.FindCheck(exception);
+        var input = _search.Record(failed, check);
+        if (check is not null)
+        {
+            return ShrinkSchedule(config, instance, check.Failure, input);
+        }
+
+        string? report = null;
+        var note = FailurePipeline.Describe("Describing the failure", () =>
+        {
+            report = _search.DescribeFinal?.Invoke();
+            return "";
+        });
+        var cause = DescribeCause(data, exception);
+        return report ?? Report(
+            cause,
+            Section("input", input.Text) + FailurePipeline.Describe("Saving", () => SaveInput(cause, input)) + note);
+    }
+
+    /// <summary>Saves the input of a failure outside <c>Check</c>, and returns the section with its command.</summary>
+    private string SaveInput(string message, PropertyInput input)
+    {
+        var options = new SimulationOptions();
+        var schedule = new SimulationSchedule
+        {
+            Hash = input.Text.Aggregate(0UL, static (hash, c) => StepId.Mix(hash, c)),
+            Seed = Seed,
+            Strategy = InputOnly,
+            Message = Secrets.OfProcess().Mask(message),
+            Test = Name,
+            Input = input,
+            Link = options.Link,
+            StepsMax = options.StepsMax,
+        };
+        return Section("replay", _settings.Save(schedule, OtherVariables));
     }
 
     private string ShrinkSchedule(Config config, object? instance, SimulationFailure found, PropertyInput input)

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 using FsCheck;
 using FsCheck.Fluent;
@@ -39,7 +40,7 @@ public sealed partial class SeededPropertyTests(ITestOutputHelper output) : IDis
         var failure = await FailAsync(name, Defaults with { Seed = "42" });
         Assert.StartsWith("BROKEN    An update is lost.", failure, StringComparison.Ordinal);
         Assert.Equal(["0x2a", "0x2a"], Seeds().Matches(failure).Select(static match => match.Value));
-        var files = Directory.GetFiles(_folder.Path);
+        var files = Directory.GetFiles(_folder.Path).Except(Directory.GetFiles(_folder.Path, "*-original.txt"));
         Assert.Equal([".html", ".json"], files.Select(Path.GetExtension).Order());
         Assert.All(files, file => Assert.Contains(file, failure, StringComparison.Ordinal));
 
@@ -70,8 +71,54 @@ public sealed partial class SeededPropertyTests(ITestOutputHelper output) : IDis
     [Fact]
     public async Task Only_the_final_input_is_described()
     {
-        Assert.Matches("input +5\n\n5 is too large", await FailAsync(nameof(Examples.Described), Defaults));
+        Assert.Equal("5 is too large.", await FailAsync(nameof(Examples.Described), Defaults));
         Assert.Equal(["5"], _subject.Seen);
+    }
+
+    [Fact]
+    public async Task An_error_in_the_description_keeps_the_failure() => Assert.Matches(
+        "(?s)^BROKEN.*input +5\nreplay .*error +Describing the failure failed",
+        await FailAsync(nameof(Examples.BadlyDescribed), Defaults));
+
+    [Fact]
+    public async Task The_original_input_is_in_a_file()
+    {
+        var run = new SeededRun(typeof(Examples).GetMethod(nameof(Examples.Plain))!, Defaults);
+        var (text, _) = await run.RunAsync([_subject], new TestOutputHelper());
+
+        var file = Assert.Single(Directory.GetFiles(_folder.Path, "*.txt"));
+        Assert.EndsWith($"original  {file}\n", text, StringComparison.Ordinal);
+        Assert.Equal(_subject.Seen.First(IsTooLarge), await File.ReadAllTextAsync(file));
+    }
+
+    [Fact]
+    public async Task A_failure_outside_Check_replays_from_its_original_input()
+    {
+        var failure = await FailAsync(nameof(Examples.Plain), Defaults);
+        Assert.Contains($"VIGIL_TEST_SCHEDULE={FromFile.Schedule}", failure, StringComparison.Ordinal);
+        var passed = _subject.Seen.FindIndex(IsTooLarge);
+        Assert.True(passed > 0, "The search must have passed some inputs.");
+        var shrinking = _subject.Seen[passed..];
+        _subject.Seen.Clear();
+
+        Assert.Equal(failure, await FailAsync(nameof(Examples.Plain), FromFile));
+        Assert.Equal(shrinking, _subject.Seen);
+    }
+
+    [Theory]
+    [InlineData(nameof(Examples.InCases))]
+    [InlineData(nameof(Examples.InCasesThatThrow))]
+    public async Task A_replay_runs_only_the_shrunk_case_and_passes_after_a_fix(string name)
+    {
+        Assert.Contains("input     50\n", await FailAsync(name, Defaults), StringComparison.Ordinal);
+        Assert.True(_subject.Seen.Count(IsTooLarge) > 1, "The input must have been shrunk.");
+        _subject.Seen.Clear();
+
+        Assert.Matches("(?s)^BROKEN [^\n]*50 is too large.*input +50\n", await FailAsync(name, FromFile));
+        Assert.Equal(["50"], _subject.Seen);
+
+        _subject.IsFixed = true;
+        Assert.Null(await RunAsync(name, FromFile));
     }
 
     [Fact]
@@ -97,6 +144,8 @@ public sealed partial class SeededPropertyTests(ITestOutputHelper output) : IDis
         Assert.DoesNotContain("dotnet test", failure.Message, StringComparison.Ordinal);
         Assert.Equal(".html", Path.GetExtension(Assert.Single(Directory.GetFiles(_folder.Path))));
     }
+
+    private static bool IsTooLarge(string number) => int.Parse(number, CultureInfo.InvariantCulture) >= 50;
 
     private static async Task IncrementAsync(SimWorld world, byte[] keys, bool isAtomic = false)
     {
@@ -183,6 +232,33 @@ public sealed partial class SeededPropertyTests(ITestOutputHelper output) : IDis
                 return $"{number} is too large.";
             };
             return number < 5;
+        }
+
+        [SeededProperty(StartSize = 100)]
+        public static bool BadlyDescribed(int number)
+        {
+            SeededRun.Current.DescribeFailure = static () => throw new InvalidOperationException();
+            return number < 5;
+        }
+
+        [SeededProperty(EndSize = 1000)]
+        public bool Plain(int number) => Judge(number) is null;
+
+        [SeededProperty(EndSize = 1000)]
+        public Property InCases(int number)
+        {
+            var violation = SeededRun.Current.RunCase(() => Judge(number));
+            return (violation is null).Label($"{violation}");
+        }
+
+        [SeededProperty(EndSize = 1000)]
+        public bool InCasesThatThrow(int number) => SeededRun.Current.RunCase(
+            () => Judge(number) is { } violation ? throw new InvalidOperationException(violation) : null) is null;
+
+        private string? Judge(int number)
+        {
+            subject.Seen.Add($"{number}");
+            return number < 50 || subject.IsFixed ? null : $"{number} is too large.";
         }
 
         private Task RecordAndIncrementAsync(SimWorld world, byte[] keys)

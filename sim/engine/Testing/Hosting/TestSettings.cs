@@ -173,6 +173,11 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
     public string SaveLatestPage(string test, string page) =>
         Write(Path.Combine(Folder, $"{FileNameOf(test)}.html"), page);
 
+    /// <summary>Saves a text about a test's latest failure, and replaces the previous text of that kind.</summary>
+    /// <returns>The path of the file.</returns>
+    public string SaveText(string test, string kind, string text) =>
+        Write(Path.Combine(Folder, $"{FileNameOf(test)}-{kind}.txt"), text);
+
     /// <summary>The command that repeats a search from a seed.</summary>
     /// <param name="seed">The first seed.</param>
     /// <param name="test">The name of the test.</param>
