@@ -19,6 +19,7 @@ internal static partial class CommandReference
 
     private const string Tool = "vigil-sim";
     private const string UsageLabel = "Usage: ";
+    private const string ExamplesLabel = "Examples:";
 
     /// <summary>Generates the page.</summary>
     public static string Generate()
@@ -31,15 +32,14 @@ internal static partial class CommandReference
         [
             $"<!-- Generated from the code. To update this page, run: {UpdateCommand} -->",
             $"# {Tool} reference",
-            $"This page lists the commands, exit codes and environment variables of `{Tool}`. In a clone of the "
-                + $"repository,\n`dotnet run --project sim --` is equivalent to `{Tool}`.",
-            "Commands: " + string.Join(", ", names.Select(name => $"[{name}](#{name.Replace(' ', '-')})")),
+            $"In a clone of the repository, `dotnet run --project sim --` is equivalent to `{Tool}`. For the usage of "
+                + "a\ncommand and more examples, run it with `--help`.",
             .. names.SelectMany(name => DescribeCommand(name, ReadHelp(root, name), shared)),
             "## Shared options",
             FormatTable("Option", shared),
             "## Commands for maintainers",
-            $"For the options of these commands, run `{Tool} <command> --help`.",
-            FormatTable("Command", commands[true].Select(Summarize)),
+            $"These commands are described by `{Tool} <command> --help`: "
+                + $"{string.Join(", ", commands[true].Select(command => $"`{command.Name}`"))}.",
             "## Exit codes",
             ListConstants("Code", typeof(ExitCodes)),
             "## Environment variables",
@@ -54,9 +54,6 @@ internal static partial class CommandReference
     private static IEnumerable<Command> ListCommands(Command parent) => parent.Subcommands
         .Where(command => !command.Hidden)
         .SelectMany(command => ListCommands(command).Prepend(command));
-
-    private static (string Name, string Description) Summarize(Command command) =>
-        (command.Name, (command.Description ?? "").Split([". ", ".\n"], StringSplitOptions.None)[0]);
 
     /// <summary>Finds the options of several commands. If their meanings differ, the most common is shared.</summary>
     private static List<(string Name, string Description)> FindSharedOptions(IEnumerable<string> helps) =>
@@ -80,26 +77,26 @@ internal static partial class CommandReference
         var rows = lines.Select(SplitRow).ToLookup(shared.Contains);
         var sharedNames = string.Join(", ", rows[true].Select(row => $"`{LongName(row.Name)}`"));
         var own = FormatTable(title, rows[false]);
-        return rows.Contains(true) ? $"{own}\n| {sharedNames} | See [shared options](#shared-options). |" : own;
+        return rows.Contains(true) ? $"{own}\n| {sharedNames} | [Shared options](#shared-options) |" : own;
     }
 
-    /// <summary>Converts each paragraph of a command's help to Markdown.</summary>
+    /// <summary>Converts a command's help to Markdown, with its first example in place of its usage.</summary>
     private static IEnumerable<string> DescribeCommand(
         string name, string help, List<(string Name, string Description)> shared)
     {
-        yield return $"## {name}";
-        foreach (var paragraph in help.Split("\n\n"))
-        {
-            yield return paragraph.Split('\n') switch
-            {
-                [var usage] when usage.StartsWith(UsageLabel, StringComparison.Ordinal) =>
-                    $"```text\n{usage[UsageLabel.Length..]}\n```",
-                ["Examples:", .. var examples] =>
-                    $"Examples:\n\n```console\n{string.Join('\n', examples.Select(line => line.Trim()))}\n```",
-                [var title, .. var rows] when title.EndsWith(':') => FormatRows(title.TrimEnd(':'), rows, shared),
-                _ => Escape(paragraph),
-            };
-        }
+        var paragraphs = help.Split("\n\n").Where(text => !text.StartsWith(UsageLabel, StringComparison.Ordinal))
+            .Select(paragraph => paragraph.Split('\n')).ToLookup(IsTable);
+        var text = paragraphs[false].Select(lines => lines is [ExamplesLabel, var example, ..]
+            ? $"```console\n{example.Trim()}\n```"
+            : Escape(string.Join('\n', lines)));
+
+        // Subcommands have their own sections.
+        var tables = paragraphs[true].Where(lines => lines[0] != "Commands:")
+            .GroupBy(lines => Condition().IsMatch(lines[0]) ? lines[0].TrimEnd(':') : "Argument or option")
+            .Select(group => FormatRows(group.Key, [.. group.SelectMany(lines => lines[1..])], shared));
+        return [$"## {name}", .. text, .. tables];
+
+        static bool IsTable(string[] lines) => lines[0].EndsWith(':') && lines[0] != ExamplesLabel;
     }
 
     /// <summary>Reads the help of a command, without the details that depend on the machine or the terminal.</summary>
@@ -133,6 +130,10 @@ internal static partial class CommandReference
         CodeSpanOrMarkup().Replace(text, match => match.Value.StartsWith('`') ? match.Value : $"\\{match.Value}");
 
     private static string EscapePipes(string cell) => cell.Replace("|", "\\|", StringComparison.Ordinal);
+
+    /// <summary>Matches the title of a group of options that apply only under a condition.</summary>
+    [GeneratedRegex("^(With|Without|By) ")]
+    private static partial Regex Condition();
 
     [GeneratedRegex(@"\n {3,}")]
     private static partial Regex WrappedLine();
