@@ -36,7 +36,11 @@ internal sealed record TestSuite(string Name, Func<SimWorld, Task> Test, IReadOn
     public override SuiteRun Run(Setup setup, IChooser chooser, RunOptions options)
     {
         var recorder = options.KeepsTrace
-            ? new TraceRecorder { Messages = new() { Facts = [] }, FormatPayload = MessageFormat.OfPayload }
+            ? new TraceRecorder
+            {
+                Messages = new() { Facts = [], OnPlace = options.OnPlace },
+                FormatPayload = MessageFormat.OfPayload,
+            }
             : null;
         var report = TestExecution.Run(RunTestAsync, chooser, Bounds, recorder, seed: options.Seed);
         if (options.ChecksDeterminism && report.Broken is null)

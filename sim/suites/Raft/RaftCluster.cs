@@ -109,7 +109,9 @@ internal sealed class RaftCluster : IEntropy
         }
 
         var text = line.ToStringAndClear();
-        _trace.Add(new RaftEvent(Running ?? "outside", text, Choices.Made.Count, violated) { Before = states });
+        Scope.OnPlace?.Invoke(_trace.Count);
+        _trace.Add(
+            new RaftEvent(_trace.Count, Running ?? "outside", text, Choices.Made.Count, violated) { Before = states });
     }
 
     /// <summary>Draws an index with probabilities given by weights.</summary>

@@ -57,6 +57,7 @@ internal sealed record RaftSuite() : Suite("Raft")
             ReadMode = setup.Mutant.Reads,
             NumbersReadsFromOne = setup.Mutant.Option == BugOption.ReadsFromOne,
             KeepsTrace = options.KeepsTrace,
+            OnPlace = options.OnPlace,
         };
         choices.Owner = setup.HasOptionalOperations ? static () => "" : null;
         var report = new RaftWorld(choices, scope).Run();
@@ -70,7 +71,7 @@ internal sealed record RaftSuite() : Suite("Raft")
         var lines = events.Select(RaftTrace.ToTraceLine).ToList();
         return new SuiteRun(setup, report.Choices, report.Hash, [.. findings])
         {
-            Report = report,
+            Report = options.KeepsTrace ? report with { Printed = events } : report,
             Steps = failure?.Step ?? report.Steps,
             Trace =
             [
