@@ -88,10 +88,8 @@ internal sealed class LogAppender : IDisposable
     /// first index on.
     /// </param>
     /// <param name="sync">Whether this append and all previous ones are durable when the call returns.</param>
-    /// <param name="mayBlock">Whether the caller has nothing to do until the sync ends.</param>
     /// <exception cref="IOException">The disk failed, now or earlier. The append must be treated as failed.</exception>
-    public async ValueTask AppendAsync(
-        HardState? hardState, IReadOnlyList<Entry> entries, bool sync, bool mayBlock = false)
+    public async ValueTask AppendAsync(HardState? hardState, IReadOnlyList<Entry> entries, bool sync)
     {
         _guard.Begin();
         try
@@ -133,7 +131,7 @@ internal sealed class LogAppender : IDisposable
 
             if (sync)
             {
-                await _writer.SyncAsync(mayBlock);
+                await _writer.SyncAsync();
             }
 
             if (wasFilling && !_writer.IsFilling)

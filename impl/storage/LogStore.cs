@@ -81,8 +81,8 @@ internal sealed class LogStore : IDisposable
     }
 
     /// <inheritdoc cref="LogAppender.AppendAsync"/>
-    public ValueTask AppendAsync(HardState? hardState, IReadOnlyList<Entry> entries, bool sync, bool mayBlock = false) =>
-        _log.AppendAsync(hardState, entries, sync, mayBlock);
+    public ValueTask AppendAsync(HardState? hardState, IReadOnlyList<Entry> entries, bool sync) =>
+        _log.AppendAsync(hardState, entries, sync);
 
     /// <inheritdoc cref="LogAppender.SaveCommitAsync"/>
     public ValueTask SaveCommitAsync(long commit) => _log.SaveCommitAsync(commit);

@@ -100,8 +100,7 @@ internal sealed class SegmentWriter : IDisposable
     }
 
     /// <summary>Makes all previous writes durable.</summary>
-    /// <param name="mayBlock">Whether the caller has nothing to do until the sync ends.</param>
-    public async ValueTask SyncAsync(bool mayBlock = false)
+    public async ValueTask SyncAsync()
     {
         if (SyncedTo == Offset)
         {
@@ -109,7 +108,7 @@ internal sealed class SegmentWriter : IDisposable
         }
 
         var to = Offset;
-        await (mayBlock && _file is IBlockingFile blocking ? blocking.SyncInPlaceAsync() : _file.SyncAsync());
+        await _file.SyncAsync();
 
         SyncedTo = to;
         _durableEnd = _end;

@@ -382,7 +382,7 @@ internal sealed class NodeLoop
     private async ValueTask WriteAsync(Ready ready)
     {
         var begin = _time.GetTimestamp();
-        await Storage.AppendAsync(ready.HardState, ready.Entries, sync: true, mayBlock: ready.Committed.Count == 0);
+        await Storage.AppendAsync(ready.HardState, ready.Entries, sync: true);
         Observer?.Synced(ready.Entries, _time.GetElapsedTime(begin));
     }
 

@@ -25,33 +25,23 @@ internal sealed class BlockingCalls
     });
 
     /// <summary>Runs a frequent call. One call at a time uses the pool, which saves the start of a thread.</summary>
-    /// <param name="call">The call.</param>
-    /// <param name="mayBlock">Whether a caller on the pool can run the call itself, which saves a hand-off.</param>
-    public Task RunFrequentAsync(Action call, bool mayBlock)
+    public Task RunFrequentAsync(Action call)
     {
         if (Environment.ProcessorCount == 1 || Interlocked.Exchange(ref _usesPool, true))
         {
             return RunAsync(call);
         }
 
-        if (!mayBlock || !Thread.CurrentThread.IsThreadPoolThread)
+        return Task.Run(() =>
         {
-            return Task.Run(() => RunOnPool(call));
-        }
-
-        RunOnPool(call);
-        return Task.CompletedTask;
-    }
-
-    private void RunOnPool(Action call)
-    {
-        try
-        {
-            call();
-        }
-        finally
-        {
-            Volatile.Write(ref _usesPool, false);
-        }
+            try
+            {
+                call();
+            }
+            finally
+            {
+                Volatile.Write(ref _usesPool, false);
+            }
+        });
     }
 }

@@ -4,7 +4,7 @@ namespace Vigil.Seams.Hosting;
 
 /// <summary>An open file of a <see cref="FileDisk"/>.</summary>
 internal sealed class FileDiskFile(SafeFileHandle handle, string path, BlockingCalls syncs, HeldDirectory? directory)
-    : IDiskFile, IBlockingFile
+    : IDiskFile
 {
     private bool _isWritten;
 
@@ -46,9 +46,12 @@ internal sealed class FileDiskFile(SafeFileHandle handle, string path, BlockingC
         return ValueTask.CompletedTask;
     }
 
-    public ValueTask SyncAsync() => new(syncs.RunFrequentAsync(Sync, mayBlock: false));
-
-    public ValueTask SyncInPlaceAsync() => new(syncs.RunFrequentAsync(Sync, mayBlock: true));
+    /// <remarks>The check follows the sync, so no write is acknowledged that the next start wouldn't find.</remarks>
+    public ValueTask SyncAsync() => new(syncs.RunFrequentAsync(() =>
+    {
+        FileDisk.Refused(() => Durable.Sync(handle, path, isContentOnly: true));
+        directory?.VerifyFile(path);
+    }));
 
     public ValueTask TruncateAsync(long length) => FileDisk.RunAsync(() =>
     {
@@ -64,13 +67,6 @@ internal sealed class FileDiskFile(SafeFileHandle handle, string path, BlockingC
         }
 
         handle.Dispose();
-    }
-
-    /// <remarks>The check follows the sync, so no write is acknowledged that the next start wouldn't find.</remarks>
-    private void Sync()
-    {
-        FileDisk.Refused(() => Durable.Sync(handle, path, isContentOnly: true));
-        directory?.VerifyFile(path);
     }
 
     private void BeginWriting()
