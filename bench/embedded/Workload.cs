@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime;
 using System.Text;
 
 namespace Vigil.Bench.Embedded;
@@ -41,7 +42,7 @@ internal sealed class Workload(Func<Task<IStore>> open, int keys)
         Report("Open an empty store and put, ms", watch.Elapsed.TotalMilliseconds);
         foreach (var (name, writers) in new[] { ("1 writer", 1), ("64 writers", 64) })
         {
-            await PutForAsync(store, writers, TimeSpan.FromSeconds(2));
+            await WarmUpAsync(() => PutForAsync(store, writers, TimeSpan.FromSeconds(1)));
             var cpuBefore = Environment.CpuUsage.TotalTime;
             watch.Restart();
             var puts = await PutForAsync(store, writers, TimeSpan.FromSeconds(1));
@@ -67,6 +68,18 @@ internal sealed class Workload(Func<Task<IStore>> open, int keys)
         Measure("Scan 100 keys written in random order, µs", () => Scan(store, Shuffled));
         var (first, last, end) = (Key(keys / 10), Key((keys / 5) - 1), Key(keys / 5));
         Measure("Last key of a tenth of the keys, µs", () => store.FindLast(first, end).SequenceEqual(last));
+    }
+
+    /// <summary>Repeats a second of work until the JIT compiler is almost idle.</summary>
+    private static async Task WarmUpAsync(Func<Task> work)
+    {
+        TimeSpan before;
+        do
+        {
+            before = JitInfo.GetCompilationTime();
+            await work();
+        }
+        while (JitInfo.GetCompilationTime() - before > TimeSpan.FromMilliseconds(10));
     }
 
     private static bool Scan(IStore store, Range within)
