@@ -9,7 +9,9 @@ internal static class SimProcessRun
     public static string Assembly => TestAssembly.PathOf("Vigil.Sim");
 
     /// <summary>Describes a run of the command.</summary>
-    public static Command Of(params string[] arguments) => Programs.Of("dotnet", [Assembly, .. arguments]);
+    /// <remarks>The threads of the server GC would wait for each other while other tests use the cores.</remarks>
+    public static Command Of(params string[] arguments) =>
+        Programs.Of("dotnet", [Assembly, .. arguments]).WithVariable("DOTNET_gcServer", "0");
 
     public static (int ExitCode, string Output, string Errors) Run(params string[] arguments) => Of(arguments).Run();
 

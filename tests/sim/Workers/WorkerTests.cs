@@ -108,7 +108,7 @@ public sealed class WorkerTests
         var place = ThreadWorkers.Of(2).InOrder(int.MaxValue, Run).First();
         Assert.Equal(0, place);
         Assert.Equal(Volatile.Read(ref begun), Volatile.Read(ref ended));
-        Assert.InRange(begun, 1, 2 * ThreadWorkers.MaxEach);
+        Assert.InRange(begun, 1, 20);
 
         int Run(int at)
         {

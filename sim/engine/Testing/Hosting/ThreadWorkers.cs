@@ -12,9 +12,9 @@ internal sealed class ThreadWorkers(int count) : IWorkers
 
     /// <summary>
     /// The maximum number of executions per worker that are running or waiting to be consumed, which bounds the
-    /// memory. One execution can take fifty times as long as the next, and the other workers must not wait for it.
+    /// memory.
     /// </summary>
-    public const int MaxEach = 64;
+    private const int MaxEach = 4;
 
     /// <summary>Creates workers. A single one runs on the calling thread.</summary>
     public static IWorkers Of(int count) => count == 1 ? OneWorker.Instance : new ThreadWorkers(count);
