@@ -30,7 +30,7 @@ public abstract class GuaranteeTests
 
     private Gen<Case> Embedded => Cases(EmbeddedCases.Strategies, schedules: 3, ShortBurst);
 
-    [SeededProperty(MaxTest = 800)]
+    [SeededProperty(MaxTest = 1_000)]
     public Property Under_Coyote() => ForAll(Cases(Case.Coyote, schedules: 3, ShortBurst));
 
     [SeededProperty(MaxTest = 3_000)]

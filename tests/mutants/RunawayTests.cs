@@ -16,6 +16,7 @@ public sealed class RunawayTests
     private const string Time = "It has run for 5 s of real time";
 
     [Fact]
+    [Trait("Category", "Long")]
     public void A_search_names_a_step_that_loops_and_both_of_its_commands_repeat_it()
     {
         using var folder = new TemporaryFolder();

@@ -11,14 +11,16 @@ namespace Vigil.Tests.Mutants;
 [Trait("Category", "Slow")]
 public sealed class ScopeMutantTests
 {
-    public static TheoryData<string, string> InScopes() =>
-        Pairs(Scope.All.Select(static scope => (scope.Name, scope.Mutants)));
+    /// <summary>The bugs of the scope with the most interleavings, or those of the other scopes.</summary>
+    public static TheoryData<string, string> InScopes(bool isLargest) => Pairs(Scope.All
+        .Where(scope => (scope.Name == "reconnect") == isLargest)
+        .Select(static scope => (scope.Name, scope.Mutants)));
 
     public static TheoryData<string, string> InRaftScopes() =>
         Pairs(SmallScopes.All.Select(static scope => (scope.Name, scope.Mutants)));
 
     [Theory]
-    [MemberData(nameof(InScopes))]
+    [MemberData(nameof(InScopes), false)]
     public void A_mutant_is_found_in_its_scope(string name, string mutant)
     {
         var scope = Scope.Find(name) ?? throw Invariant.Unreachable($"{name} is a scope.");
@@ -26,6 +28,12 @@ public sealed class ScopeMutantTests
             choices => scope.Run(choices, new ActiveMutant(mutant)), 2_000_000, stopsAtFailure: true);
         Assert.NotNull(result.Failure);
     }
+
+    [Theory]
+    [MemberData(nameof(InScopes), true)]
+    [Trait("Category", "Long")]
+    public void A_mutant_is_found_in_the_largest_scope(string name, string mutant) =>
+        A_mutant_is_found_in_its_scope(name, mutant);
 
     [Theory]
     [MemberData(nameof(InRaftScopes))]

@@ -28,6 +28,7 @@ public sealed class OnSimulatedEtcd
     [InlineData(nameof(Weakness.CompactedWatchesStay))]
     [InlineData(nameof(Weakness.NegativeRevisions))]
     [InlineData(nameof(Weakness.LimitBeforeSort))]
+    [Trait("Category", "Slow")]
     public void The_contract_notices_a_missing_behavior(string name)
     {
         var others = Provokable & ~Enum.Parse<Weakness>(name);

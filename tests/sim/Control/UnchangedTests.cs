@@ -111,7 +111,7 @@ public sealed class UnchangedTests
     }
 
     [Fact]
-    [Trait("Category", "Linux")]
+    [Trait("Category", "Slow")]
     public async Task Race_detection_interleaves_reads_and_writes_of_a_field()
     {
         var samples = await Samples.Value;
