@@ -23,7 +23,6 @@ internal sealed class BreadthFirstSearch<TState, TAction>(StateSpace<TState, TAc
     /// <summary>The blocks of a level for each worker, as far as the limits of their size allow.</summary>
     private const int BlocksPerWorker = 8;
     private const int MinBlockStates = 32;
-    private const int MaxBlockStates = 4096;
 
     private readonly IWorkers _workers = ThreadWorkers.Of(options.Workers);
     private readonly ConcurrentBag<ExpandedBlock<TState, TAction>> _idleBlocks = [];
@@ -31,8 +30,7 @@ internal sealed class BreadthFirstSearch<TState, TAction>(StateSpace<TState, TAc
     private readonly StateNumbers _numbers = new();
     private readonly StateGraph _graph = new();
     private readonly List<TAction> _actions = [];
-    private List<TState> _level = [];
-    private List<TState> _nextLevel = [];
+    private Level<TState> _nextLevel = new();
     private long _transitions;
     private int _expanded;
     private int _depth = -1;
@@ -53,12 +51,12 @@ internal sealed class BreadthFirstSearch<TState, TAction>(StateSpace<TState, TAc
         {
             DiscoverInitialStates();
             ExpandLevels();
-            (_level, _nextLevel) = ([], []);
+            _nextLevel = new();
             _failure ??= FindCycle();
         }
         catch (OutOfMemoryException)
         {
-            (_level, _nextLevel, _limit) = ([], [], StateSearchLimit.Memory);
+            (_nextLevel, _limit) = (new(), StateSearchLimit.Memory);
         }
 
         var isAudited = _failure is null && _limit != StateSearchLimit.Memory;
@@ -95,14 +93,13 @@ internal sealed class BreadthFirstSearch<TState, TAction>(StateSpace<TState, TAc
     {
         while (_nextLevel.Count > 0 && _failure is null && _limit == StateSearchLimit.None)
         {
-            (_level, _nextLevel) = (_nextLevel, _level);
-            _nextLevel.Clear();
+            (var level, _nextLevel) = (_nextLevel, new());
             _depth++;
-            ExpandLevel();
+            ExpandLevel(level);
         }
     }
 
-    private void ExpandLevel()
+    private void ExpandLevel(Level<TState> level)
     {
         if (_depth == space.MaxDepth)
         {
@@ -110,8 +107,10 @@ internal sealed class BreadthFirstSearch<TState, TAction>(StateSpace<TState, TAc
             return;
         }
 
-        var level = _level;
-        var size = Math.Clamp(level.Count / (BlocksPerWorker * options.Workers), MinBlockStates, MaxBlockStates);
+        // A power of two, so that no block spans two pages.
+        var share = Math.Clamp(
+            level.Count / (BlocksPerWorker * options.Workers), MinBlockStates, Level<TState>.PageStates);
+        var (size, added) = (1 << int.Log2(share), 0);
         var count = ((level.Count - 1) / size) + 1;
         var workers = count == 1 ? OneWorker.Instance : _workers;
         foreach (var block in workers.InOrder(count, Expand))
@@ -121,15 +120,16 @@ internal sealed class BreadthFirstSearch<TState, TAction>(StateSpace<TState, TAc
                 return;
             }
 
+            level.FreeBefore(added += block.States.Count);
             _idleBlocks.Add(block);
         }
 
         ExpandedBlock<TState, TAction> Expand(int index)
         {
             var block = _idleBlocks.TryTake(out var idle) ? idle : new ExpandedBlock<TState, TAction>(space);
-            var (first, takesActions) = (index * size, Volatile.Read(ref _failure) is null);
+            var takesActions = Volatile.Read(ref _failure) is null;
             Watchdog.GuardSteps(() => block.Expand(
-                CollectionsMarshal.AsSpan(level).Slice(first, Math.Min(size, level.Count - first)),
+                level.Slice(index * size, size),
                 takesActions,
                 done => takesActions && done % CheckInterval == 0 && FindInterruption() != StateSearchLimit.None));
             return block;
