@@ -45,10 +45,19 @@ public sealed class RunawayTests
         Assert.Matches($"BROKEN .* It holds more than 768 MiB of memory.*{origin}", report);
     }
 
-    private static string Run(TemporaryFolder folder, string line)
+    /// <summary>A small heap is full before the watchdog looks at it, as a large heap is on a busy machine.</summary>
+    [Fact]
+    public void A_step_that_fills_the_heap_at_once_is_reported_in_the_same_way()
+    {
+        using var folder = new TemporaryFolder();
+        var report = Run(folder, $"run --suite Store --workers 1 --mutant {Allocating}", heapLimit: "0x6000000");
+        Assert.Matches("BROKEN .* It holds more than 24 MiB of memory.*\nseed +0x19\nby seed ", report);
+    }
+
+    private static string Run(TemporaryFolder folder, string line, string heapLimit = HeapLimit)
     {
         var (actual, output, errors) = SimProcessRun.Of(line.Split(' '))
-            .WithWorkingDirectory(folder.Path).WithVariable("DOTNET_GCHeapHardLimit", HeapLimit).Run();
+            .WithWorkingDirectory(folder.Path).WithVariable("DOTNET_GCHeapHardLimit", heapLimit).Run();
         Assert.True(actual == ExitCodes.Hung, $"{line} exited with {actual}.\n{output}{errors}");
         return output + errors;
     }

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Vigil.Sim.Engine;
 
 /// <summary>What the <see cref="Watchdog"/> knows about an execution, which it polls from another thread.</summary>
-internal sealed class GuardedExecution
+internal sealed class GuardedExecution(ExecutionLimits limits)
 {
     private ChoiceStream? _stream;
     private ulong? _seed;
@@ -14,12 +14,20 @@ internal sealed class GuardedExecution
     private long? _heapAtStart;
     private long _heapAtStep;
     private TimeSpan _stalled;
+    private long _allocatedBefore;
+    private bool _hasUsedUpHeap;
+
+    /// <summary>The limits of the execution.</summary>
+    public ExecutionLimits Limits => limits;
 
     /// <summary>The scheduler of the execution. Without one, the whole execution counts as one step.</summary>
     public Scheduler? Scheduler { get; private set; }
 
     /// <summary>Whether <see cref="MarkStep"/> counts the steps, in place of a scheduler.</summary>
     public bool MarksSteps { get; init; }
+
+    /// <summary>The failure of an execution that has used up the heap; null for any other execution.</summary>
+    public RunawayException? Exhaustion => _hasUsedUpHeap ? Fail(DescribeExcess(), keepsAllocating: true) : null;
 
     /// <summary>The race finder's process has a heap limit, and is terminated after a step that doesn't end.</summary>
     private static bool HasThreads => Scheduler.Threads is not null;
@@ -34,14 +42,26 @@ internal sealed class GuardedExecution
         _seed = HasThreads ? seed : seed ?? _seed;
     }
 
+    /// <summary>Notes that the calling thread begins the execution.</summary>
+    public void Begin() => _allocatedBefore = GC.GetAllocatedBytesForCurrentThread();
+
     /// <summary>Notes that a step begins or ends.</summary>
-    public void MarkStep(bool isRunning) => (_marks, _isInMarkedStep) = (unchecked(_marks + 1), isRunning);
+    public void MarkStep(bool isRunning)
+    {
+        (_marks, _isInMarkedStep) = (unchecked(_marks + 1), isRunning);
+        Begin();
+    }
+
+    /// <summary>Notes that an allocation of the execution has failed. This method allocates nothing.</summary>
+    public void NoteLackOfMemory() => _hasUsedUpHeap |= !HasThreads
+        && (_isInMarkedStep || !MarksSteps)
+        && GC.GetAllocatedBytesForCurrentThread() - _allocatedBefore > limits.Bytes
+        && GC.GetTotalMemory(forceFullCollection: false) > limits.Bytes;
 
     /// <summary>Checks the limits.</summary>
-    /// <param name="limits">The limits.</param>
     /// <param name="waited">The time since the last poll, as far as it counts.</param>
     /// <returns>The failure; null while the execution is within its limits.</returns>
-    public RunawayException? Poll(ExecutionLimits limits, TimeSpan waited)
+    public RunawayException? Poll(TimeSpan waited)
     {
         var heap = HasThreads ? 0 : GC.GetTotalMemory(forceFullCollection: false);
         var isBetweenSteps = MarksSteps ? !_isInMarkedStep : HasThreads && Scheduler?.Current is null;
@@ -61,10 +81,7 @@ internal sealed class GuardedExecution
         var maxHeap = (isInOneStep ? _heapAtStep : _heapAtStart) + limits.Bytes;
         if (heap > maxHeap && HeapAfterCollection() > maxHeap)
         {
-            var excess = string.Create(
-                CultureInfo.InvariantCulture,
-                $"It holds more than {limits.Bytes >> 20:n0} MiB of memory. Look for a loop that allocates.");
-            return Fail(excess, keepsAllocating: isInOneStep);
+            return Fail(DescribeExcess(), keepsAllocating: isInOneStep);
         }
 
         return _stalled < limits.StepTime ? null : Fail(DescribeStall(limits.StepTime), keepsAllocating: false);
@@ -84,6 +101,10 @@ internal sealed class GuardedExecution
         GC.Collect();
         return GC.GetTotalMemory(forceFullCollection: false);
     }
+
+    private string DescribeExcess() => string.Create(
+        CultureInfo.InvariantCulture,
+        $"It holds more than {limits.Bytes >> 20:n0} MiB of memory. Look for a loop that allocates.");
 
     private RunawayException Fail(string excess, bool keepsAllocating)
     {

@@ -16,6 +16,7 @@ internal static class Watchdog
     private static readonly TimeSpan WaitPollTime = TimeSpan.FromMilliseconds(10);
     private static readonly AsyncLocal<ExecutionLimits?> Limits = new();
     private static readonly AsyncLocal<Func<ulong?, string?>?> Command = new();
+    private static readonly object Ending = new();
 
     private static int s_excused;
 
@@ -23,8 +24,19 @@ internal static class Watchdog
     [ThreadStatic]
     private static GuardedExecution? s_running;
 
+    // On a busy machine, a step can use up the heap between two polls. The code under test might catch the exception.
+    static Watchdog() => AppDomain.CurrentDomain.FirstChanceException += static (_, thrown) =>
+    {
+        if (thrown.Exception is OutOfMemoryException)
+        {
+            s_running?.NoteLackOfMemory();
+        }
+    };
+
     /// <summary>The clock for limits of real time.</summary>
     public static TimeProvider RealClock => TimeProvider.System;
+
+    private static ExecutionLimits CurrentLimits => Limits.Value ?? ExecutionLimits.Default;
 
     /// <summary>Sets the function that returns the command for a seed, in the current execution context.</summary>
     /// <remarks>The watchdog prints that command if it has to end the process.</remarks>
@@ -50,7 +62,7 @@ internal static class Watchdog
             return;
         }
 
-        var guarded = new GuardedExecution();
+        var guarded = new GuardedExecution(CurrentLimits);
         guarded.Watch(scheduler, choices, seed);
         Run(guarded, execution);
     }
@@ -65,7 +77,7 @@ internal static class Watchdog
             return;
         }
 
-        Run(new GuardedExecution { MarksSteps = true }, work);
+        Run(new GuardedExecution(CurrentLimits) { MarksSteps = true }, work);
     }
 
     /// <summary>Marks the beginning of a step of <see cref="GuardSteps"/>.</summary>
@@ -97,7 +109,7 @@ internal static class Watchdog
         try
         {
             var isWhole = Scheduler.Threads is not null && s_running is null;
-            Within(limits, isWhole ? () => Run(new GuardedExecution(), work) : work);
+            Within(limits, isWhole ? () => Run(new GuardedExecution(CurrentLimits), work) : work);
             return null;
         }
         catch (RunawayException runaway)
@@ -147,8 +159,7 @@ internal static class Watchdog
 
     private static void Run(GuardedExecution guarded, Action execution)
     {
-        var limits = Limits.Value ?? ExecutionLimits.Default;
-        if (limits.StepTime == TimeSpan.Zero || Debugger.IsAttached)
+        if (guarded.Limits.StepTime == TimeSpan.Zero || Debugger.IsAttached)
         {
             execution();
             return;
@@ -157,6 +168,7 @@ internal static class Watchdog
         var thread = ExecutionThread.Start(() =>
         {
             s_running = guarded;
+            guarded.Begin();
             try
             {
                 execution();
@@ -164,25 +176,38 @@ internal static class Watchdog
             finally
             {
                 s_running = null;
+                if (guarded.Exhaustion is { } exhaustion)
+                {
+                    EndProcess(exhaustion);
+                }
             }
         });
         while (!thread.TryJoin(PollTime))
         {
             var counts = Volatile.Read(ref s_excused) == 0 && !Debugger.IsAttached;
-            if (guarded.Poll(limits, counts ? PollTime : TimeSpan.Zero) is not { } runaway)
+            if (guarded.Poll(counts ? PollTime : TimeSpan.Zero) is not { } runaway)
             {
                 continue;
             }
 
             if (runaway.KeepsAllocating)
             {
-                var command = FailureSections.BySeed(Command.Value?.Invoke(runaway.Seed));
-                Console.Error.Write($"{FailureSections.Abandoned(runaway)}{command}The process ends to stop it.\n");
-                Environment.Exit(ExitCode);
+                EndProcess(runaway);
             }
 
             guarded.Scheduler?.Abandon();
             throw runaway;
+        }
+    }
+
+    private static void EndProcess(RunawayException runaway)
+    {
+        // Only the first of several reports is printed.
+        lock (Ending)
+        {
+            var command = FailureSections.BySeed(Command.Value?.Invoke(runaway.Seed));
+            Console.Error.Write($"{FailureSections.Abandoned(runaway)}{command}The process ends to stop it.\n");
+            Environment.Exit(ExitCode);
         }
     }
 }
