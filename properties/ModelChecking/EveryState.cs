@@ -31,6 +31,7 @@ public sealed class EveryState(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(QuickScopes))]
+    [InlineData("watch-progress-large")]
     [Trait("Category", "Long")]
     public void Behaves_in_the_same_way_after_a_second_path(string scope) =>
         Check(scope, new StateSearchOptions { MaxAuditedSteps = int.MaxValue });

@@ -37,6 +37,18 @@ public sealed class StateHashTests
         Assert.NotEqual(HashAfter(yields: 1, argument: 5), HashAfter(yields: 2, argument: 5));
     }
 
+    [Fact]
+    public void An_ended_registration_counts_neither_as_its_successor_nor_as_the_free_nodes()
+    {
+        Assert.Equal(HashOfEnded(others: 0), HashOfEnded(others: 2));
+
+        using var source = new CancellationTokenSource();
+        var ended = source.Token.Register(DoNothing);
+        ended.Dispose();
+        var successor = source.Token.Register(DoNothing);
+        Assert.NotEqual(_hasher.Hash((source, ended)), _hasher.Hash((source, successor)));
+    }
+
     [Theory]
     [InlineData(2, null)]
     [InlineData(3, "has different outputs")]
@@ -73,6 +85,19 @@ public sealed class StateHashTests
         await Task.Yield();
         await Task.Yield();
         return argument;
+    }
+
+    private static void DoNothing()
+    {
+    }
+
+    /// <summary>Hashes a registration that has ended after some others.</summary>
+    private ulong HashOfEnded(int others)
+    {
+        using var source = new CancellationTokenSource();
+        var registrations = Enumerable.Range(0, others + 1).Select(_ => source.Token.Register(DoNothing)).ToList();
+        registrations.ForEach(static registration => registration.Dispose());
+        return _hasher.Hash(registrations[^1]);
     }
 
     private ulong HashAfter(int yields, int argument)

@@ -13,6 +13,10 @@ internal static class RuntimeRules
     private const string Callback = "CancellationCallbackDelegate";
     private static readonly string[] ReaderLists = ["_blockedReadersHead", "_waitingReadersHead"];
     private static readonly string[] AllLists = [.. ReaderLists, "_blockedWritersHead", "_waitingWritersHead"];
+    private static readonly Type? NodeType = typeof(CancellationTokenSource).GetNestedType("CallbackNode", Declared);
+    private static readonly FieldInfo NodeId = FieldOf(NodeType, "Id");
+    private static readonly FieldInfo RegisteredId = FieldOf(typeof(CancellationTokenRegistration), "_id");
+    private static readonly FieldInfo RegisteredNode = FieldOf(typeof(CancellationTokenRegistration), "_node");
 
     /// <summary>The channels, with the fields that hold their lists of waiting calls.</summary>
     private static readonly (Type? Type, string[] Lists)[] Channels =
@@ -36,8 +40,7 @@ internal static class RuntimeRules
             (typeof(ValueTask), ["_token"]),
             (typeof(ValueTask<>), ["_token"]),
             (typeof(ManualResetValueTaskSourceCore<>), ["_version"]),
-            (typeof(CancellationTokenRegistration), ["_id"]),
-            (typeof(CancellationTokenSource).GetNestedType("CallbackNode", Declared), ["Id"]),
+            (NodeType, ["Id"]),
             (typeof(CancellationTokenSource).GetNestedType("Registrations", Declared),
                 ["FreeNodeList", "NextAvailableId", "ThreadIDExecutingCallbacks"]),
             (typeof(Enumerable).GetNestedType("Iterator`1", Declared), ["_threadId"]),
@@ -59,7 +62,7 @@ internal static class RuntimeRules
             By<ExceptionDispatchInfo>(static (hasher, captured) => hasher.AddObject(captured.SourceException)),
             By<MemberInfo>(static (hasher, member) => hasher.AddObject(member.ToString())),
         ],
-        Structs = [AddMemory],
+        Structs = [AddMemory, AddRegistration],
         Additions = [WaitingCallsOf],
     };
 
@@ -70,6 +73,18 @@ internal static class RuntimeRules
         Type.GetType($"System.Threading.Channels.{name}, System.Threading.Channels");
 
     private static void AddMemory(HeapHasher hasher, ReadOnlyMemory<byte> bytes) => hasher.AddSpan(bytes.Span);
+
+    /// <summary>A source reuses the node of an ended registration, so only its token counts.</summary>
+    private static void AddRegistration(HeapHasher hasher, CancellationTokenRegistration registration)
+    {
+        object boxed = registration;
+        var node = RegisteredNode.GetValue(boxed);
+        var hasEnded = node is not null && !Equals(NodeId.GetValue(node), RegisteredId.GetValue(boxed));
+        hasher.AddObject(hasEnded ? registration.Token : node);
+    }
+
+    private static FieldInfo FieldOf(Type? type, string name) =>
+        type?.GetField(name, Declared) ?? throw Invariant.Unreachable($"{type} of this .NET has no field {name}.");
 
     private static bool Is(Type type, Type? definition) =>
         type.IsGenericType && type.GetGenericTypeDefinition() == definition;
