@@ -23,6 +23,22 @@ internal sealed class Backoff(VigilClientOptions options, TimeProvider time, IEn
         time,
         cancellationToken);
 
+    /// <summary>Waits after a transaction has lost to another one.</summary>
+    /// <remarks>
+    /// The server is sound, so the pause only has to separate the rivals. It starts from the time of an attempt,
+    /// and all of it is random.
+    /// </remarks>
+    /// <param name="conflicts">The number of consecutive conflicts; at least 1.</param>
+    /// <param name="begin">The timestamp at which the last attempt began.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public Task WaitAfterConflictAsync(int conflicts, long begin, CancellationToken cancellationToken)
+    {
+        var attemptMs = Math.Max(1, time.GetElapsedTime(begin).TotalMilliseconds);
+        var firstMs = Math.Min(attemptMs, options.BackoffMin.TotalMilliseconds);
+        var pause = 1 + entropy.Next("client.backoff", Longest(firstMs, conflicts, options.BackoffMax));
+        return LongTimers.DelayAsync(TimeSpan.FromMilliseconds(pause), time, cancellationToken);
+    }
+
     /// <summary>Whether a request gives up. Without a limit of attempts, it does so in time to report why.</summary>
     /// <param name="attempt">The attempt that has failed, from 1.</param>
     /// <param name="begin">The timestamp at which the request began.</param>
@@ -32,10 +48,15 @@ internal sealed class Backoff(VigilClientOptions options, TimeProvider time, IEn
     /// <summary>
     /// In whole milliseconds, as timers require. At least 1: without a pause, all attempts would happen at once.
     /// </summary>
+    private static int Longest(double firstMs, int failures, TimeSpan limit)
+    {
+        var wished = Math.ScaleB(firstMs, failures - 1);
+        return (int)Math.Max(1, Math.Min(wished, LongTimers.Clamp(limit).TotalMilliseconds));
+    }
+
     private TimeSpan Delay(int failures, TimeSpan limit)
     {
-        var wished = Math.ScaleB(options.BackoffMin.TotalMilliseconds, failures - 1);
-        var longest = (int)Math.Max(1, Math.Min(wished, LongTimers.Clamp(limit).TotalMilliseconds));
+        var longest = Longest(options.BackoffMin.TotalMilliseconds, failures, limit);
 
         // Wait at least half of it; the rest is random, so that clients don't all retry a recovered server at once.
         var spread = longest / 2;

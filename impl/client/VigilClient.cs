@@ -190,6 +190,10 @@ public sealed partial class VigilClient : IAsyncDisposable, IDisposable
     internal Task PauseAsync(int failures, CancellationToken cancellationToken) =>
         _backoff.WaitAsync(failures, cancellationToken);
 
+    /// <inheritdoc cref="Backoff.WaitAfterConflictAsync"/>
+    internal Task PauseAfterConflictAsync(int conflicts, long begin, CancellationToken cancellationToken) =>
+        _backoff.WaitAfterConflictAsync(conflicts, begin, cancellationToken);
+
     /// <summary>
     /// Stops shared watches and closes the connections that the client owns. Pending requests and watches fail.
     /// </summary>

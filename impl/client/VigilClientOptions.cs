@@ -37,7 +37,7 @@ public sealed record VigilClientOptions
     /// <summary>Gets the maximum retry delay after the first failure. The default is 50 milliseconds.</summary>
     /// <remarks>
     /// The maximum doubles with each consecutive failure. The actual delay is a random value between half the maximum
-    /// and the maximum. The value must be positive.
+    /// and the maximum. A transaction that only had a conflict can wait less. The value must be positive.
     /// </remarks>
     public TimeSpan BackoffMin { get; init; } = TimeSpan.FromMilliseconds(50);
 

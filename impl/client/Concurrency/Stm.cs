@@ -50,8 +50,9 @@ public sealed class Stm(Session session)
 
     private async Task<T> RepeatAsync<T>(Func<StmTransaction, Task<T>> body, CancellationToken cancellationToken)
     {
-        for (var failures = 1; ; failures++)
+        for (var conflicts = 1; ; conflicts++)
         {
+            var begin = session.Client.Time.GetTimestamp();
             var transaction = new StmTransaction(session, cancellationToken);
             try
             {
@@ -66,7 +67,7 @@ public sealed class Stm(Session session)
                 // The revision that it ran on was compacted: it took too long.
             }
 
-            await session.Client.PauseAsync(failures, cancellationToken);
+            await session.Client.PauseAfterConflictAsync(conflicts, begin, cancellationToken);
         }
     }
 }
