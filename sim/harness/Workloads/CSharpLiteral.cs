@@ -19,7 +19,7 @@ internal static class CSharpLiteral
         null => "null",
         bool flag => flag ? "true" : "false",
         string text => Quote(text),
-        Enum constant => $"{NameOf(constant.GetType())}.{constant}",
+        Enum constant => WriteEnum(constant),
         IFormattable number when value.GetType().IsPrimitive => number.ToString(null, CultureInfo.InvariantCulture),
         IEnumerable items => WriteList(items, indent),
         _ => WriteRecord(value, indent),
@@ -37,6 +37,9 @@ internal static class CSharpLiteral
     /// <summary>The type's name, qualified unless generated tests import its namespace.</summary>
     private static string NameOf(Type type) =>
         type.Namespace == typeof(Workload).Namespace ? type.Name : type.FullName ?? type.Name;
+
+    private static string WriteEnum(Enum constant) =>
+        string.Join(" | ", $"{constant}".Split(", ").Select(name => $"{NameOf(constant.GetType())}.{name}"));
 
     private static string Quote(string text)
     {
