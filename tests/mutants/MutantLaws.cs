@@ -40,7 +40,7 @@ public sealed class MutantLaws(ITestOutputHelper output)
     [Trait("Category", "Long")]
     public void Every_mutant_is_found_by_a_search() => Assert.Empty(
         Partitioner.Create(DeliberateBugs.Cases, EnumerablePartitionerOptions.NoBuffering).AsParallel()
-            .Where(mutant => !IsFound(mutant)).Select(static mutant => $"{mutant.Name} in {mutant.Suite}").ToList());
+            .Select(DescribeMiss).OfType<string>().ToList());
 
     [Fact]
     public void Every_stored_schedule_belongs_to_a_mutant() => Assert.Empty(
@@ -92,17 +92,14 @@ public sealed class MutantLaws(ITestOutputHelper output)
         Assert.Empty(needed.Except(covered));
     }
 
-    private bool IsFound(MutantCase mutant)
+    /// <summary>Searches for a bug, and returns null if the search finds it by one of its properties.</summary>
+    private string? DescribeMiss(MutantCase mutant)
     {
         var loop = new SearchLoop(Strategy.Random, 1, Margin * mutant.MaxExecutions, TimeProvider.System);
         var result = new SuiteSearch(mutant.Setup, loop) { CheckEvery = 0 }.Run();
-        if (result.Failure is not { } failure)
-        {
-            return false;
-        }
-
-        Assert.Contains(Schedule.Of(failure, result.Seed, $"{loop.Strategy}").Law, mutant.Laws);
-        output.WriteLine($"{mutant.Name} in {mutant.Suite}: found after {result.Executions} executions");
-        return true;
+        var law = result.Failure is { } failure ? Schedule.Of(failure, result.Seed, $"{loop.Strategy}").Law : "nothing";
+        var outcome = $"{mutant.Name} in {mutant.Suite}: violated {law} after {result.Executions} executions";
+        output.WriteLine(outcome);
+        return mutant.Laws.Contains(law) ? null : outcome;
     }
 }
