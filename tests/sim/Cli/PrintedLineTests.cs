@@ -42,7 +42,7 @@ public sealed class PrintedLineTests : IDisposable
     /// <summary>The name of a file has the hash of its execution. Nothing waits for the shrinking.</summary>
     [Theory]
     [InlineData("run --mutant RepeatAfterSync --members 3 1 --slowly --strategy Pct3", false)]
-    [InlineData("run --mutant RepeatAfterSync --strategy CoyoteQLearning", false)]
+    [InlineData("run --mutant RepeatAfterSync --strategy CoyoteQLearning --seed 4", false)]
     [InlineData("sweep --out parts --shard 2/2 -n 400 --mutant RepeatAfterSync --strategy Portfolio", true)]
     [Trait("Category", "Long")]
     public async Task A_search_whose_executions_depend_on_each_other_is_repeated(string line, bool tellsOnErrors)
