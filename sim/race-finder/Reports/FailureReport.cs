@@ -31,8 +31,7 @@ internal static class FailureReport
         message += string.Concat(
             lines[true].Select(static line => $"\n   {line.Who} {line.What[Narrator.Still.Length..]}"));
         failure = failure with { Lines = [.. lines[false].Select(line => WithoutName(line, place.Name))] };
-        var deciding =
-            Deciding(failure, cause is null || cause.From == cause.To ? place.DecidedAfter : cause.To.Choices);
+        var deciding = Deciding(failure, cause is { IsDecisive: true } ? cause.To.Choices : place.DecidedAfter);
         var schedule = failure.Schedule with
         {
             Test = place.Name,
