@@ -120,7 +120,8 @@ public sealed class WatchStartProperties
                 {
                     Acknowledged.Add((await client.PutAsync("c/key", "", default)).Header.Revision);
                 }
-                catch (RpcException e) when (e.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
+                catch (RpcException e) when (e.StatusCode
+                    is StatusCode.Unavailable or StatusCode.DeadlineExceeded or StatusCode.ResourceExhausted)
                 {
                     // The outcome is unknown, so the watch may or may not deliver the write.
                 }

@@ -70,10 +70,7 @@ public sealed class CorruptionTests
             {
                 Rot = Change,
                 Node = plan.Node with { CorruptCheckInterval = Interval },
-                OnFailure = (what, failure) => _broken ??=
-                    failure is StorageException && failure.Message.Contains("differs at revision")
-                        ? null
-                        : $"{what}: {failure}",
+                OnFailure = (what, failure) => _broken ??= IsDifference(failure) ? null : $"{what}: {failure}",
             };
 
             // Messages take time, so that compactions overtake requests for hashes.
@@ -126,6 +123,11 @@ public sealed class CorruptionTests
                 _broken ??= "there is no leader";
             }
         }
+
+        /// <summary>A member finds a difference in the hashes, or in an entry that its leader sends again.</summary>
+        private static bool IsDifference(Exception failure) => failure is StorageException { Message: var text }
+            && (text.Contains("differs at revision", StringComparison.Ordinal)
+                || text.Contains("conflicts with the WAL of the leader", StringComparison.Ordinal));
 
         private static bool HasEnded(MemberHost member) => member.Node?.Stopped.IsCancellationRequested ?? true;
 
