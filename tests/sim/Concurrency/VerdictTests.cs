@@ -24,7 +24,7 @@ public sealed class VerdictTests
     [Trait("Category", "Long")]
     [InlineData("ResultTests.Lost_update_in_an_async_sequence", @"closest order: Read\(\) → \[")]
     [InlineData("ResultTests.View_that_escapes_its_lock", "(?s)throws InvalidOperation.*PAUSED before the next item")]
-    [InlineData("ResultTests.Two_instances", "(?s)#1 .*#2.*shares other objects")]
+    [InlineData("ResultTests.Second_instance", "(?s)#1 .*#2.*shares other objects")]
     [InlineData("ResultTests.Result_that_is_taken_later", @"Add\(Next\(\)\)")]
     [InlineData("ResultTests.Long_lambda", @"(?s)op1\(\) → .*where +\| op1 is cart => \{")]
     public Task A_further_bug_is_reported(string test, string pattern) => A_bug_is_reported(test, pattern);
@@ -67,7 +67,7 @@ public sealed class VerdictTests
 
     [Theory]
     [Trait("Category", "Long")]
-    [InlineData("ResultTests.Two_instances", "Instances")]
+    [InlineData("ResultTests.Second_instance", "Instances")]
     [InlineData("ResultTests.Weakly_consistent_sequence", "ChangingSequences")]
     [InlineData("ResultTests.Live_object", "LiveObjects")]
     public async Task A_difference_fails_until_the_test_allows_it(string test, string difference)
