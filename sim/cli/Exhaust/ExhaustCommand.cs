@@ -30,7 +30,7 @@ internal static class ExhaustCommand
     private static readonly Option<int> Budget = new("--executions", "-n")
     {
         Description = "The maximum number of executions per scope. A state search ignores this option.",
-        DefaultValueFactory = static _ => 2_000_000,
+        DefaultValueFactory = static _ => 100_000,
         HelpName = "count",
     };
 

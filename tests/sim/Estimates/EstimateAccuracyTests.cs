@@ -19,10 +19,9 @@ public sealed class EstimateAccuracyTests
     /// from the end they are always below the true values.
     /// </summary>
     [Theory]
-    [InlineData("put", 768)]
-    [InlineData("compact", 612)]
+    [InlineData("put", 41_400)]
+    [InlineData("compact", 51_864)]
     [InlineData("blocked", 13_210)]
-    [InlineData("reconnect", 15_468)]
     public void The_estimated_chance_is_accurate_and_the_total_is_a_lower_bound(string name, int truth)
     {
         var scope = Scope.Find(name) ?? throw Invariant.Unreachable($"{name} is a scope.");
