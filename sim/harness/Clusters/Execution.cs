@@ -150,17 +150,18 @@ internal sealed class Execution : ConformanceCheck
     }
 
     /// <inheritdoc/>
-    protected override Task HealAsync()
+    protected override async Task HealAsync()
     {
         if (Workload.World.FreezesWhenQuiet)
         {
+            // Freezing affects all processes, so it must not coincide with a periodic timer of another process.
+            await World.Delay(TimeSpan.FromMilliseconds(1));
             _choices.Freeze();
             _class = _scheduler.Causality.Class;
         }
 
         _network.Heal();
         _servers.StartAll();
-        return Task.CompletedTask;
     }
 
     /// <inheritdoc/>
