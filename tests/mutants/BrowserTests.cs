@@ -196,9 +196,11 @@ public sealed class BrowserTests
 
     private static async Task AssertQuietAsync(Browser browser, string path)
     {
-        // One more round trip, so that pending reports have arrived.
-        await browser.EvaluateAsync("new Promise(done => setTimeout(done, 100))");
-        Assert.Empty(browser.Errors);
+        // Errors are reported in order, so all others have arrived before this one.
+        const string Last = "the last error";
+        await browser.EvaluateAsync($"console.error('{Last}')");
+        await browser.WaitForComplaintAsync(Last);
+        Assert.Equal([Last], browser.Errors);
         Assert.Equal(
             [new Uri(path).AbsoluteUri],
             browser.Requests.Where(request => !request.StartsWith("data:", StringComparison.Ordinal)));

@@ -6,7 +6,14 @@ namespace Vigil.Tests.Support;
 /// <summary>A page in a headless browser, with its errors and requests since it was opened.</summary>
 internal sealed class Browser : IAsyncDisposable
 {
-    private const int TimeoutMilliseconds = 120_000;
+    /// <summary>How long anything in the browser may take before it counts as hanging.</summary>
+    public const int TimeoutMilliseconds = 120_000;
+
+    /// <summary>
+    /// The delay of each response from a server. A test that doesn't wait for a response then fails on every
+    /// machine, instead of only on a busy one.
+    /// </summary>
+    private const int LatencyMilliseconds = 150;
 
     /// <summary>
     /// As root, Chromium starts only without its sandbox; the other flags disable connections to the Internet.
@@ -69,6 +76,12 @@ internal sealed class Browser : IAsyncDisposable
                 Value = isDark ? "dark" : "light",
             };
             await shown._page.EmulateMediaFeaturesAsync([scheme]);
+            await shown._page.EmulateNetworkConditionsAsync(
+                new NetworkConditions { Latency = LatencyMilliseconds, Download = -1, Upload = -1 });
+
+            // A busy machine can exceed the few seconds that a page allows for a request.
+            await shown._page.EvaluateExpressionOnNewDocumentAsync(
+                $"AbortSignal.timeout = AbortSignal.timeout.bind(AbortSignal, {TimeoutMilliseconds})");
             await shown._page.GoToAsync(new Uri(file).AbsoluteUri, WaitUntilNavigation.Load);
             return shown;
         }

@@ -15,7 +15,7 @@ namespace Vigil.Tests.Impl.Server.Ui;
 [Trait("Category", "Tools")]
 public sealed class UiFreshnessTests : IAsyncLifetime
 {
-    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromMinutes(3));
+    private readonly CancellationTokenSource _timeout = new(Hang.Timeout);
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("vigil-ui-");
     private readonly string _url = $"http://127.0.0.1:{Ports.Next()}";
     private VigilHost? _host;
@@ -93,6 +93,7 @@ public sealed class UiFreshnessTests : IAsyncLifetime
         await client.PutAsync("app/k", "first", Token);
         await using var browser = await Browser.OpenAsync($"{_url}/ui");
         await browser.EvaluateAsync("Promise.all([showTree('a'), showTree('a')])");
+        await ShowsAsync(browser, "tree", "app/");
         Assert.Equal("1", await browser.TextAsync("document.getElementById('tree').childElementCount"));
         await SelectAsync(browser, "app/");
         await SelectAsync(browser, "k");

@@ -10,11 +10,14 @@ internal static class UiSteps
         browser.EvaluateAsync($"document.getElementById('{field}').value = '{text}'");
 
     /// <summary>Clicks the item of the tree that has this name, as soon as it exists.</summary>
-    public static async Task SelectAsync(Browser browser, string name)
+    public static Task SelectAsync(Browser browser, string name) =>
+        ClickElementAsync(browser, $"document.querySelector('[aria-label=\"{name}\"] > .row')");
+
+    /// <summary>Presses a key in the tree, and waits until the item with this name has the focus.</summary>
+    public static async Task MoveAsync(Browser browser, string key, string name)
     {
-        var row = $"document.querySelector('[aria-label=\"{name}\"] > .row')";
-        await browser.EvaluateAsync(Until(row));
-        await browser.EvaluateAsync($"{row}.click()");
+        await browser.PressAsync(key);
+        await browser.EvaluateAsync(Until($"document.activeElement.ariaLabel === '{name}'"));
     }
 
     public static async Task LogInAsync(Browser browser, string user, string password)
@@ -26,13 +29,10 @@ internal static class UiSteps
     }
 
     /// <summary>Clicks the button with this text as soon as it is visible.</summary>
-    public static async Task ClickAsync(Browser browser, string text)
-    {
-        var button = "[...document.querySelectorAll('button')]"
-            + $".find(button => button.innerText === '{text}' && button.checkVisibility())";
-        await browser.EvaluateAsync(Until(button));
-        await browser.EvaluateAsync($"{button}.click()");
-    }
+    public static Task ClickAsync(Browser browser, string text) => ClickElementAsync(
+        browser,
+        "[...document.querySelectorAll('button')]"
+        + $".find(button => button.innerText === '{text}' && button.checkVisibility())");
 
     /// <summary>Waits until a part of the page contains all these words.</summary>
     public static async Task ShowsAsync(Browser browser, string part, params string[] words)
@@ -43,8 +43,14 @@ internal static class UiSteps
         }
     }
 
+    /// <summary>An expression for a promise of the first truthy value of a condition.</summary>
     public static string Until(string condition) =>
         "new Promise((done, fail) => { const begin = Date.now(); (function look() {"
-        + $" if ({condition}) done(); else if (Date.now() - begin < 20000) setTimeout(look, 20);"
+        + $" const found = {condition}; if (found) done(found);"
+        + $" else if (Date.now() - begin < {Browser.TimeoutMilliseconds}) setTimeout(look, 20);"
         + " else fail(new Error('It never came, but: ' + document.body.innerText)); })(); })";
+
+    /// <summary>Finds and clicks an element in one turn, so that no refresh can replace it in between.</summary>
+    private static Task ClickElementAsync(Browser browser, string element) =>
+        browser.EvaluateAsync($"{Until(element)}.then(found => found.click())");
 }

@@ -12,7 +12,7 @@ namespace Vigil.Tests.Impl.Server.Ui;
 /// <summary>The page at <c>/ui</c> in a real browser, used by keyboard where possible.</summary>
 public sealed class UiTests : IAsyncLifetime
 {
-    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromMinutes(3));
+    private readonly CancellationTokenSource _timeout = new(Hang.Timeout);
     private VigilHost? _host;
 
     private VigilHost Host => _host ?? throw new InvalidOperationException("The server has not started.");
@@ -48,12 +48,14 @@ public sealed class UiTests : IAsyncLifetime
         await using var browser = await Browser.OpenAsync($"{Host.Urls[0]}/ui");
         await ShowsAsync(browser, "tree", "app/");
         await browser.EvaluateAsync("document.querySelector('[role=treeitem]').focus()");
-        foreach (var key in (string[])["ArrowRight", "ArrowDown", "ArrowRight", "ArrowDown", "Enter"])
+        foreach (var child in (string[])["config/", "colour"])
         {
-            await browser.PressAsync(key);
-            await browser.EvaluateAsync("new Promise(done => setTimeout(done, 100))");
+            await browser.PressAsync("ArrowRight");
+            await ShowsAsync(browser, "tree", child);
+            await MoveAsync(browser, "ArrowDown", child);
         }
 
+        await browser.PressAsync("Enter");
         await ShowsAsync(browser, "value", "app/config/colour", "green", "red", "revision 2");
         await ClickAsync(browser, "Change…");
         await browser.EvaluateAsync("document.getElementById('new-value').value = 'blue'");
@@ -110,9 +112,8 @@ public sealed class UiTests : IAsyncLifetime
         await ShowsAsync(browser, "tree", "key099", "more");
         await browser.EvaluateAsync("document.querySelector('[role=treeitem]').focus()");
         await browser.PressAsync("End");
-        await browser.PressAsync("Enter");
+        await MoveAsync(browser, "Enter", "key100");
         await ShowsAsync(browser, "tree", "key129");
-        await browser.EvaluateAsync(Until("document.activeElement.getAttribute('aria-label') === 'key100'"));
 
         // The skip link moves the focus, and doesn't change the view.
         await browser.EvaluateAsync("location.hash = 'members'");
@@ -158,10 +159,13 @@ public sealed class UiTests : IAsyncLifetime
         await ShowsAsync(browser, "alarms", "NOSPACE");
         await ClickAsync(browser, "Disarm");
         await ShowsAsync(browser, "alarms", "No alarms.");
-        foreach (var view in (string[])["members", "keys", "watch", "leases"])
+        (string View, string Text)[] views =
+            [("members", "No alarms."), ("keys", "no keys yet"), ("watch", "Watch"), ("leases", "No leases.")];
+        foreach (var (view, text) in views)
         {
             await browser.EvaluateAsync($"location.hash = '{view}'");
-            await browser.EvaluateAsync("new Promise(done => setTimeout(done, 100))");
+            await browser.EvaluateAsync(Until($"document.getElementById('{view}').checkVisibility()"));
+            await ShowsAsync(browser, view, text);
             var wider = await browser.TextAsync("document.documentElement.scrollWidth - innerWidth");
             Assert.True(int.Parse(wider) <= 0, $"{view} is {wider} pixels too wide.");
         }
