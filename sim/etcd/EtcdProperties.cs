@@ -45,7 +45,7 @@ public static class EtcdProperties
     public static Task CheckStoreAsync(SimWorld world, Func<MachineProcess, IEtcdAdapter> connect) =>
         CheckStoreAsync(world, connect, new ConformanceOptions());
 
-    /// <inheritdoc cref="CheckStoreAsync(SimWorld, Func{MachineProcess, IEtcdAdapter})"/>
+    /// <summary>Checks your own store through an adapter, with the given options.</summary>
     /// <param name="world">The world of the execution.</param>
     /// <param name="connect">Returns the adapter of a client process.</param>
     /// <param name="options">The options.</param>
@@ -66,10 +66,11 @@ public static class EtcdProperties
     public static Task CheckClientAsync(SimEtcd etcd, Func<EtcdApp, IEtcdAdapter> connect) =>
         CheckClientAsync(etcd, connect, new ConformanceOptions());
 
-    /// <inheritdoc cref="CheckClientAsync(SimEtcd, Func{EtcdApp, IEtcdAdapter})"/>
+    /// <summary>Checks your own client library against a simulated etcd, with the given options.</summary>
     /// <param name="etcd">The simulated etcd.</param>
     /// <param name="connect">Returns the adapter of a client program.</param>
     /// <param name="options">The options.</param>
+    /// <exception cref="InvalidOperationException">The store is not at revision 1.</exception>
     public static Task CheckClientAsync(SimEtcd etcd, Func<EtcdApp, IEtcdAdapter> connect, ConformanceOptions options)
     {
         ArgumentNullException.ThrowIfNull(etcd);

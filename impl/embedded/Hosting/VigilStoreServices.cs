@@ -22,7 +22,11 @@ public static class VigilStoreServices
     /// <param name="services">The service collection of the host.</param>
     /// <param name="directory">The data directory, which is created if necessary.</param>
     /// <param name="options">The settings, or <see langword="null"/> to use the defaults.</param>
-    /// <inheritdoc cref="AddVigilStore(IServiceCollection, Func{IServiceProvider, Task{VigilStore}})"/>
+    /// <returns>The same service collection, so that calls can be chained.</returns>
+    /// <remarks>
+    /// For the lifetime of the store, see
+    /// <see cref="AddVigilStore(IServiceCollection, Func{IServiceProvider, Task{VigilStore}})"/>.
+    /// </remarks>
     public static IServiceCollection AddVigilStore(
         this IServiceCollection services, string directory, VigilStoreOptions? options)
     {
