@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Scenarios.Cluster;
@@ -6,11 +7,10 @@ namespace Vigil.Scenarios.Cluster;
 /// <summary>Waits until conditions hold, with a time-out that allows for slow machines.</summary>
 internal static class Deadline
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan Between = TimeSpan.FromMilliseconds(20);
 
     /// <summary>A token that cancels operations that take too long.</summary>
-    public static CancellationToken Token => new CancellationTokenSource(Timeout).Token;
+    public static CancellationToken Token => new CancellationTokenSource(Hang.Timeout).Token;
 
     /// <summary>Calls until the answer is not null, and again if the server is unavailable.</summary>
     public static async Task<T> UntilAsync<T>(string what, Func<Task<T?>> ask)
@@ -35,7 +35,7 @@ internal static class Deadline
             await Task.Delay(Between);
         }
 
-        Assert.Fail($"In {Timeout.TotalSeconds} s it did not happen: {what}. {last?.Status}");
+        Assert.Fail($"In {Hang.Timeout.TotalSeconds} s it did not happen: {what}. {last?.Status}");
         throw new InvalidOperationException();
     }
 

@@ -1,14 +1,13 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
+using Vigil.Tests.Support;
 
 namespace Vigil.Scenarios.Concurrency;
 
 /// <summary>Observes which clients wait, by the keys that locks and elections create.</summary>
 internal sealed class Waiting : IDisposable
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
-
     private readonly AsyncDuplexStreamingCall<WatchRequest, WatchResponse> _watch;
 
     private Waiting(AsyncDuplexStreamingCall<WatchRequest, WatchResponse> watch) => _watch = watch;
@@ -18,7 +17,7 @@ internal sealed class Waiting : IDisposable
     {
         await server.Lease.LeaseGrantAsync(new LeaseGrantRequest { ID = 1, TTL = 600 });
         await server.Lease.LeaseGrantAsync(new LeaseGrantRequest { ID = 2, TTL = 600 });
-        var watch = server.Watch.Watch(deadline: DateTime.UtcNow + Timeout);
+        var watch = server.Watch.Watch(deadline: DateTime.UtcNow + Hang.Timeout);
         await watch.RequestStream.WriteAsync(new WatchRequest
         {
             CreateRequest = new WatchCreateRequest { Key = Of("\0"), RangeEnd = Of("\0") },

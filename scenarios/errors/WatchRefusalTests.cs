@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Server;
+using Vigil.Tests.Support;
 using Xunit;
 using static Vigil.Scenarios.Errors.RefusalTests;
 
@@ -9,8 +10,6 @@ namespace Vigil.Scenarios.Errors;
 /// <summary>Errors of watch streams, and how streams end, over real gRPC and with etcd's messages.</summary>
 public sealed class WatchRefusalTests
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
-
     [Theory]
     [InlineData("b", "a", 0, 0, "mvcc: watcher range is empty")]
     [InlineData("a", "", -1, 0, "etcdserver: mvcc: required revision has been compacted")]
@@ -121,7 +120,7 @@ public sealed class WatchRefusalTests
     {
         await using var server = await Server.StartAsync(new ServerLimits());
         await server.FillAsync();
-        using var call = server.Watch.Watch(new Metadata { { "hasleader", "true" } }, DateTime.UtcNow + Timeout);
+        using var call = server.Watch.Watch(new Metadata { { "hasleader", "true" } }, DateTime.UtcNow + Hang.Timeout);
         await call.RequestStream.WriteAsync(Create("b", "", 5, 0));
         await call.RequestStream.CompleteAsync();
         Assert.True((await NextAsync(call)).Created);
@@ -131,7 +130,7 @@ public sealed class WatchRefusalTests
     }
 
     private static AsyncDuplexStreamingCall<WatchRequest, WatchResponse> Open(Server server) =>
-        server.Watch.Watch(deadline: DateTime.UtcNow + Timeout);
+        server.Watch.Watch(deadline: DateTime.UtcNow + Hang.Timeout);
 
     private static WatchRequest Create(string key, string end, long start, long id) => new()
     {

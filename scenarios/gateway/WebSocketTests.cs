@@ -11,7 +11,7 @@ namespace Vigil.Scenarios.Gateway;
 /// <summary>The calls of the JSON gateway over WebSockets.</summary>
 public sealed class WebSocketTests : IAsyncLifetime
 {
-    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(Hang.Timeout);
     private readonly HttpClient _http = Direct.Http();
     private readonly Task<VigilHost> _host = VigilHost.StartAsync(
         new() { InMemory = true, ListenClientUrls = ["http://127.0.0.1:0"], Cors = ["http://a.example"] },

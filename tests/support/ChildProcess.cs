@@ -82,7 +82,7 @@ internal sealed class ChildProcess : IDisposable
     }
 
     /// <summary>Waits until the program ends, and returns its exit code.</summary>
-    public Task<int> ExitAsync() => _process.WaitForExitAsync(CancellationToken.None).WaitAsync(Programs.Timeout);
+    public Task<int> ExitAsync() => _process.WaitForExitAsync(CancellationToken.None).WaitAsync(Hang.Timeout);
 
     /// <summary>Waits until the program ends.</summary>
     public (int ExitCode, string Output, string Errors) End() =>

@@ -7,9 +7,6 @@ namespace Vigil.Tests.Support;
 /// <summary>Describes and runs the programs of tests. For signals, start a <see cref="ChildProcess"/>.</summary>
 internal static class Programs
 {
-    /// <summary>Much longer than anything takes, even on a busy machine.</summary>
-    public static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
-
     /// <summary>Describes a program that runs in the root of the repository, and may have any exit code.</summary>
     public static Command Of(string program, params IEnumerable<string> arguments) => new Command(program)
         .WithArguments(arguments)
@@ -32,7 +29,7 @@ internal static class Programs
         this Command command, Encoding? encoding = null, CancellationToken cancellationToken = default)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeout.CancelAfter(Timeout);
+        timeout.CancelAfter(Hang.Timeout);
         try
         {
             var result = await command.ExecuteBufferedAsync(encoding ?? Encoding.UTF8, timeout.Token);

@@ -17,7 +17,7 @@ public sealed class AnyBytesTests : IDisposable
     /// <summary>The argument <c>$'u\xff'</c>, as .NET passes it.</summary>
     private const string U = "u\udcff";
 
-    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(Hang.Timeout);
 
     public void Dispose() => _timeout.Dispose();
 

@@ -2,6 +2,7 @@ using Vigil.Api;
 using Vigil.Cli;
 using Vigil.Client.Hosting;
 using Vigil.Server.Hosting;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Cli;
@@ -10,7 +11,7 @@ namespace Vigil.Tests.Impl.Cli;
 [Trait("Category", "Slow")]
 public sealed class FailureTests : IDisposable
 {
-    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(Hang.Timeout);
     private readonly string _folder = Directory.CreateTempSubdirectory("vigil-failures").FullName;
 
     public void Dispose()

@@ -1,6 +1,7 @@
 using System.Text;
 using Vigil.Cli;
 using Vigil.Server.Hosting;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Cli;
@@ -25,7 +26,7 @@ public sealed class FlagTests
     [InlineData("get\nword\n", "--write-out", "simple", "get", "get")]
     public async Task A_boolean_flag_takes_its_value_only_after_an_equals_sign(string printed, params string[] words)
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         await using var host = await VigilHost.StartForTestAsync(timeout.Token);
         var data = new[] { ("a", "a"), ("ab", "ab"), ("true", "yes"), ("get", "word"), ("--prefix=true", "dash") };
         foreach (var (key, value) in data)

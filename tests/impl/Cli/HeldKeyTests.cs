@@ -3,6 +3,7 @@ using Vigil.Client;
 using Vigil.Client.Concurrency;
 using Vigil.Client.Hosting;
 using Vigil.Server.Hosting;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Cli;
@@ -10,7 +11,7 @@ namespace Vigil.Tests.Impl.Cli;
 /// <summary>How <c>lock</c> and <c>elect</c> end when they can't acquire the key or can't release it.</summary>
 public sealed class HeldKeyTests : IDisposable
 {
-    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(100));
+    private readonly CancellationTokenSource _timeout = new(Hang.Timeout);
 
     public void Dispose() => _timeout.Dispose();
 

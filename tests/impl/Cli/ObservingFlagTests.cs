@@ -9,6 +9,7 @@ using Vigil.Client.Hosting;
 using Vigil.Server.Hosting;
 using Vigil.Sim.Audit;
 using Vigil.Tests.Impl.Server;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Cli;
@@ -66,7 +67,7 @@ public sealed class ObservingFlagTests
     public async Task An_OpenTelemetry_collector_receives_the_trace_of_a_put(LogLevel level)
     {
         using var log = new LogLines();
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         var url = $"http://127.0.0.1:{Ports.Next()}";
         var exports = Channel.CreateUnbounded<byte[]>();
         await using var collector = await CollectAsync(url, exports.Writer);

@@ -1,6 +1,7 @@
 using Vigil.Client.Concurrency;
 using Vigil.Client.Hosting;
 using Vigil.Server.Hosting;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Cli;
@@ -15,7 +16,7 @@ public sealed class OutputTests
     [InlineData("elect e --listen")]
     public async Task A_streaming_command_ends_at_the_first_event_after_its_pipe_closed(string command)
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         await using var host = await VigilHost.StartForTestAsync(timeout.Token);
         using var client = VigilChannel.Connect(host.Urls[0]);
         await client.PutAsync("a", "0", timeout.Token);

@@ -1,5 +1,6 @@
 using Vigil.Client.Hosting;
 using Vigil.Server.Hosting;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Cli;
@@ -13,7 +14,7 @@ public sealed class PasswordTests
     [Trait("Category", "Tools")]
     public async Task The_password_is_read_once_for_any_number_of_connections()
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(100));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         await using var host = await VigilHost.StartForTestAsync(timeout.Token);
         using var client = VigilChannel.Connect(host.Urls[0]);
         await client.AddUserAsync("root", "right", timeout.Token);
@@ -38,7 +39,7 @@ public sealed class PasswordTests
     [Trait("Category", "Tools")]
     public async Task A_byte_order_mark_is_skipped_in_a_transaction_and_refused_in_a_password()
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(100));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         await using var host = await VigilHost.StartForTestAsync(timeout.Token);
         var (code, output, errors) = await VigilShell.RunAsync(
             host.Urls[0],

@@ -3,6 +3,7 @@ using Vigil.Client.Caching;
 using Vigil.Client.Concurrency;
 using Vigil.Client.Hosting;
 using Vigil.Server.Hosting;
+using Vigil.Tests.Support;
 using Xunit;
 using ClientWatchOptions = Vigil.Client.ClientWatchOptions;
 
@@ -19,7 +20,7 @@ public sealed class BlockedCallerTests
     [InlineData(true)]
     public async Task Calls_complete_when_the_callers_synchronization_context_is_blocked(bool merges)
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         await using var host = await VigilHost.StartAsync(Server, timeout.Token);
         string[] urls = [.. host.Urls];
         Assert.Equal(0, await Task.Run(() => Blocked.Run(() => UseAll(urls, merges, timeout.Token))));
@@ -28,7 +29,7 @@ public sealed class BlockedCallerTests
     [Fact]
     public async Task Calls_complete_on_an_exclusive_task_scheduler()
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         await using var host = await VigilHost.StartAsync(Server, timeout.Token);
         string[] urls = [.. host.Urls];
         var one = new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler;

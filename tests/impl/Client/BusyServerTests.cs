@@ -3,6 +3,7 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Client;
 using Vigil.Seams.Hosting;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Client;
@@ -15,7 +16,7 @@ public sealed class BusyServerTests
     [Fact]
     public async Task RetryForever_retries_a_transaction_that_an_overloaded_server_refused()
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         var busy = new Busy(refusals: 3);
         var options = new VigilClientOptions { BackoffMin = TimeSpan.FromMilliseconds(1) };
         await using var client = new VigilClient([busy], options, TimeProvider.System, new OsEntropy());

@@ -15,7 +15,7 @@ public sealed class FailureTraceTests
     [Fact]
     public async Task A_refused_call_and_a_refused_cache_keep_their_stack_traces()
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         await using var host = await VigilHost.StartForTestAsync(timeout.Token);
         using var channel = Direct.Channel(host.Urls[0]);
         var auth = new Auth.AuthClient(channel);

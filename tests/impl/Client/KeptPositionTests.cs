@@ -1,6 +1,7 @@
 using Vigil.Client;
 using Vigil.Client.Hosting;
 using Vigil.Server.Hosting;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Client;
@@ -15,7 +16,7 @@ public sealed class KeptPositionTests : IDisposable
     [Fact]
     public async Task A_watch_resumes_after_the_last_processed_response()
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         await using var host = await VigilHost.StartForTestAsync(timeout.Token);
         await using var client = VigilChannel.Connect(host.Urls[0]);
         await client.PutAsync("orders/1", "new", timeout.Token);

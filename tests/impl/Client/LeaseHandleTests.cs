@@ -2,6 +2,7 @@ using Grpc.Core;
 using Microsoft.Extensions.Time.Testing;
 using Vigil.Client;
 using Vigil.Seams.Hosting;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Client;
@@ -13,7 +14,7 @@ public sealed class LeaseHandleTests : IDisposable
     private const int Seconds = 30;
 
     private readonly LeaseServer _server = new();
-    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(Hang.Timeout);
 
     private CancellationToken TimeLimit => _timeout.Token;
 

@@ -12,7 +12,7 @@ public sealed class LeaseKeeperTests : IDisposable
     private static readonly RpcException Down = new(new Status(StatusCode.Unavailable, "down"));
 
     private readonly LeaseServer _server = new();
-    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(Hang.Timeout);
 
     private CancellationToken TimeLimit => _timeout.Token;
 

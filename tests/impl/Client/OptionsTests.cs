@@ -5,6 +5,7 @@ using Vigil.Server;
 using Vigil.Server.Hosting;
 using Vigil.Sim.Engine;
 using Vigil.Sim.Engine.Network;
+using Vigil.Tests.Support;
 using Xunit;
 using ClientWatchOptions = Vigil.Client.ClientWatchOptions;
 
@@ -106,7 +107,7 @@ public sealed class OptionsTests
     [Fact]
     public async Task Durations_beyond_the_maximum_timer_duration_work()
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         await using var host = await VigilHost.StartAsync(
             new VigilServerOptions
             {

@@ -25,7 +25,7 @@ public sealed class ProxyTests : IDisposable
     [InlineData("all_proxy")]
     public async Task Plain_text_connections_bypass_the_proxy(string variable)
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         await using var host = await VigilHost.StartForTestAsync(timeout.Token);
         string[] flags = ["--endpoints", host.Urls[0], "--command-timeout", "30s"];
         Assert.Equal((0, "OK\n", ""), await RunAsync(variable, [.. flags, "put", "greeting", "hello"]));
@@ -37,7 +37,7 @@ public sealed class ProxyTests : IDisposable
     [Fact]
     public async Task TLS_connections_bypass_the_proxy()
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         using var server = new TcpListener(IPAddress.Loopback, 0);
         server.Start();
         var get = RunAsync("https_proxy", "--endpoints", $"https://{server.LocalEndpoint}", "get", "greeting");

@@ -1,6 +1,7 @@
 using Vigil.Client.Caching;
 using Vigil.Client.Hosting;
 using Vigil.Server.Hosting;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Client;
@@ -11,7 +12,7 @@ public sealed class RangeCacheTests
     [Fact]
     public async Task Reads_throw_after_a_permanent_failure_but_not_after_disposal()
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         var token = timeout.Token;
         await using var host = await VigilHost.StartForTestAsync(token);
         await using var client = VigilChannel.Connect(host.Urls[0]);

@@ -389,7 +389,7 @@ public sealed class RecipeExamples
 
     private async Task RunAsync(Func<VigilClient, CancellationToken, Task> use)
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         await using var host = _isRunning ? null : await VigilHost.StartForTestAsync(timeout.Token);
         _url = host?.Urls[0] ?? _url;
         await using var client = VigilChannel.Connect(_url);

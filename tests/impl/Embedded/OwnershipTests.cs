@@ -13,8 +13,6 @@ namespace Vigil.Tests.Impl.Embedded;
 [Trait("Category", "Linux")]
 public sealed class OwnershipTests : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     private readonly TemporaryFolder _folder = new();
 
     /// <summary>What an operator does to the directory of an open store.</summary>
@@ -71,7 +69,7 @@ public sealed class OwnershipTests : IDisposable
                 Use.Put => store.PutAsync("state", "lost"),
                 Use.Defragment => DefragmentAsync(store),
                 _ => watching,
-            }).WaitAsync(Patience));
+            }).WaitAsync(Hang.Timeout));
             AssertNamesCause(failure);
             AssertNamesCause(await Assert.ThrowsAsync<IOException>(() => store.GetAsync("state")));
         }
@@ -101,7 +99,8 @@ public sealed class OwnershipTests : IDisposable
         Apply(change);
         var left = Contents();
 
-        var stop = await Assert.ThrowsAsync<MemberStoppedException>(() => host.WaitAsync(default).WaitAsync(Patience));
+        var stop = await Assert.ThrowsAsync<MemberStoppedException>(
+            () => host.WaitAsync(default).WaitAsync(Hang.Timeout));
         await host.DisposeAsync();
         Assert.Equal(MemberStop.DiskFailed, stop.Stop);
         AssertNamesCause(stop);

@@ -11,7 +11,7 @@ namespace Vigil.Tests.Impl.Embedded;
 public sealed class StoreCursorTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
-    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromMinutes(1));
+    private readonly CancellationTokenSource _timeout = new(Hang.Timeout);
 
     private StoreWatchOptions Orders => StoreWatchOptions.For(KeyRange.Prefix("orders/")) with
     {

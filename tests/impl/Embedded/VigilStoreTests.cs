@@ -11,7 +11,7 @@ namespace Vigil.Tests.Impl.Embedded;
 public sealed class VigilStoreTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
-    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromMinutes(2));
+    private readonly CancellationTokenSource _timeout = new(Hang.Timeout);
     private readonly FakeTimeProvider _time = new();
 
     public static TheoryData<bool> Durability => [false, true];

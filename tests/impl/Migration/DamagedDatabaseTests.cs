@@ -1,6 +1,7 @@
 using Vigil.Core;
 using Vigil.Server.Hosting;
 using Vigil.Server.Hosting.Migration;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Migration;
@@ -17,7 +18,7 @@ public sealed class DamagedDatabaseTests
     [Trait("Category", "Tools")]
     public async Task A_damaged_database_is_refused_or_read_correctly()
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         await using var etcd = await EtcdMember.StartAsync();
         for (var i = 0; i < 150; i++)
         {
@@ -55,7 +56,7 @@ public sealed class DamagedDatabaseTests
     [Trait("Category", "Tools")]
     public async Task A_truncated_database_is_refused()
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         await using var etcd = await EtcdMember.StartAsync();
         await etcd.Client.PutAsync("a", "1", timeout.Token);
         var path = await etcd.SaveAsync();

@@ -3,6 +3,7 @@ using Vigil.Api;
 using Vigil.Client;
 using Vigil.Client.Hosting;
 using Vigil.Server.Hosting;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Migration;
@@ -34,7 +35,7 @@ public sealed class EtcdMigrationTests
     [InlineData(Compacted.AtLastDelete)]
     public async Task A_migrated_member_answers_like_the_original_etcd(Compacted compacted)
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         await using var etcd = await EtcdMember.StartAsync();
         var from = await FillAsync(etcd.Client, compacted, timeout.Token);
         var file = await etcd.SaveAsync();
@@ -74,7 +75,7 @@ public sealed class EtcdMigrationTests
     [InlineData(Compacted.AtLastDelete)]
     public async Task An_etcd_restored_from_an_export_answers_like_one_with_the_same_writes(Compacted compacted)
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         await using var original = await EtcdMember.StartAsync();
         var from = await FillAsync(original.Client, compacted, timeout.Token);
         var file = await original.SaveAsync();
@@ -101,7 +102,7 @@ public sealed class EtcdMigrationTests
     [Trait("Category", "Tools")]
     public async Task Keys_leases_and_users_of_Vigil_are_restored_by_etcd()
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         await using var vigil = await VigilHost.StartForTestAsync(timeout.Token);
         using var root = As(vigil.Urls[0], "root", "secret");
         var from = await FillAsync(root, Compacted.AtPut, timeout.Token);
@@ -127,7 +128,7 @@ public sealed class EtcdMigrationTests
     [Trait("Category", "Tools")]
     public async Task Users_can_log_in_after_the_migration()
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         await using var etcd = await EtcdMember.StartAsync();
         await etcd.Client.PutAsync("app/a", "1", timeout.Token);
         await etcd.Client.AddUserAsync("root", "secret", timeout.Token);
@@ -161,7 +162,7 @@ public sealed class EtcdMigrationTests
     [Trait("Category", "Tools")]
     public async Task A_data_directory_can_be_migrated_only_after_etcd_has_stopped()
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         await using var etcd = await EtcdMember.StartAsync();
         await etcd.Client.PutAsync("a", "1", timeout.Token);
         var (code, _, errors) = await EtcdMember.TryAsync("migrate", etcd.DataDir, "--data-dir", etcd.In("vigil"));
@@ -194,7 +195,7 @@ public sealed class EtcdMigrationTests
     [Trait("Category", "Tools")]
     public async Task A_database_that_lags_behind_its_log_is_refused()
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         await using var etcd = await EtcdMember.StartAsync("--backend-batch-interval", "1h");
         await etcd.Client.PutAsync("a", "1", timeout.Token);
         await etcd.Client.DeleteAsync("a", timeout.Token);

@@ -20,7 +20,7 @@ public sealed class LateCopyTests
     [Fact]
     public async Task A_delayed_duplicate_write_changes_nothing()
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         await using var host = await StartAsync(timeout.Token);
         using var channel = Direct.Channel(host.Urls[0]);
         var network = new SlowNetwork();
@@ -54,7 +54,7 @@ public sealed class LateCopyTests
     [Fact]
     public async Task The_internal_keys_of_sessions_are_not_mirrored()
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         await using var from = await StartAsync(timeout.Token);
         await using var to = await StartAsync(timeout.Token);
         using var source = VigilChannel.Connect(from.Urls[0]);

@@ -5,6 +5,7 @@ using Vigil.Cli.Mirror;
 using Vigil.Client;
 using Vigil.Client.Hosting;
 using Vigil.Server.Hosting;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Migration;
@@ -23,7 +24,7 @@ public sealed class MirrorTests
     [InlineData(false)]
     public async Task Existing_keys_and_later_changes_are_mirrored(bool isToEtcd)
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         await using var etcd = await EtcdMember.StartAsync();
         await using var vigil = await StartAsync(timeout.Token);
         using var client = VigilChannel.Connect(vigil.Urls[0]);
@@ -66,7 +67,7 @@ public sealed class MirrorTests
     [Fact]
     public async Task A_mirror_survives_outages_and_reports_compacted_changes()
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         await using var from = await StartAsync(timeout.Token);
         using var source = VigilChannel.Connect(from.Urls[0]);
         await source.PutAsync("a", "1", timeout.Token);
@@ -103,7 +104,7 @@ public sealed class MirrorTests
     [InlineData("--prefix", "a/", "--dest-prefix", "a/copy/")]
     public async Task A_mirror_that_would_copy_its_own_output_is_refused(params string[] flags)
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         await using var host = await StartAsync(timeout.Token);
         using var client = VigilChannel.Connect(host.Urls[0]);
         var put = await client.PutAsync("a/1", "1", timeout.Token);
@@ -119,7 +120,7 @@ public sealed class MirrorTests
     [Trait("Category", "Tools")]
     public async Task Different_clusters_with_the_same_id_are_distinguished()
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         await using var one = await EtcdMember.StartAsync();
         await using var other = await EtcdMember.StartAsync();
         Assert.False(await IsEndlessAsync(one, other, "", ""));
@@ -138,7 +139,7 @@ public sealed class MirrorTests
     [Fact]
     public async Task A_leased_key_stays_while_its_lease_lives_and_expires_after_the_mirror_has_stopped()
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         var token = timeout.Token;
         await using var from = await StartAsync(token);
         await using var to = await StartAsync(token);
@@ -192,7 +193,7 @@ public sealed class MirrorTests
     [Fact]
     public async Task The_destination_has_its_own_credentials()
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         await using var from = await StartAsync(timeout.Token);
         await using var to = await StartAsync(timeout.Token);
         using var source = VigilChannel.Connect(from.Urls[0]);

@@ -9,7 +9,7 @@ namespace Vigil.Tests.Impl.Server;
 /// <summary>The audit log on the standard output of <c>vigil serve</c>.</summary>
 public sealed class AuditOutputTests : IDisposable
 {
-    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(120));
+    private readonly CancellationTokenSource _timeout = new(Hang.Timeout);
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("vigil-output-");
     private readonly string _url = $"http://127.0.0.1:{Ports.Next()}";
 

@@ -14,7 +14,7 @@ namespace Vigil.Tests.Impl.Server;
 [Trait("Category", "Slow")]
 public sealed class AuditPipeTests : IAsyncLifetime
 {
-    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(120));
+    private readonly CancellationTokenSource _timeout = new(Hang.Timeout);
     private readonly AnonymousPipeServerStream _pipe = new(PipeDirection.In);
     private VigilHost? _host;
 

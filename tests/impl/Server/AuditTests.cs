@@ -15,7 +15,7 @@ namespace Vigil.Tests.Impl.Server;
 [Trait("Category", "Slow")]
 public sealed class AuditTests : IAsyncLifetime
 {
-    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(Hang.Timeout);
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("vigil-audit-");
     private VigilHost? _host;
 

@@ -18,7 +18,7 @@ namespace Vigil.Tests.Impl.Server;
 /// <summary>Authentication and permissions on a real server.</summary>
 public sealed class AuthTests : IAsyncLifetime
 {
-    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(Hang.Timeout);
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("vigil-auth-");
     private readonly List<VigilHost> _hosts = [];
 

@@ -2,6 +2,7 @@ using System.Text;
 using Vigil.Client;
 using Vigil.Client.Hosting;
 using Vigil.Server.Hosting;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Server;
@@ -14,7 +15,7 @@ public sealed class BackupTests
     [Fact]
     public async Task A_backup_after_a_compaction_does_not_contain_overwritten_or_deleted_values()
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         var token = timeout.Token;
         await using var host = await VigilHost.StartForTestAsync(token);
         await using var client = VigilChannel.Connect(

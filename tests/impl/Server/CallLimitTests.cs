@@ -133,7 +133,7 @@ public sealed class CallLimitTests : IAsyncLifetime
         await Users.UserAddAsync(new() { Name = "root", Password = "example" });
         await Users.UserGrantRoleAsync(new() { User = "root", Role = "root" });
         await Users.AuthEnableAsync(new());
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         using var raw = await RawHttp2.ConnectAsync(new Uri(_app.Urls.First()), timeout.Token);
         var headers = RawHttp2.Block("/etcdserverpb.KV/Txn", token is null ? [] : [RawHttp2.Field("token", token)]);
         byte[] prefixOf1MiB = [0, 0, 0x10, 0, 0];

@@ -8,6 +8,7 @@ using Vigil.Embedded.Hosting;
 using Vigil.Replica;
 using Vigil.Server.Hosting;
 using Vigil.Server.Hosting.Transport;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Server;
@@ -100,7 +101,7 @@ public sealed class ClientStateSizeTests
     public async Task An_idle_stream_holds_what_it_reserves(string method, string request)
     {
         const int Streams = 500;
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         await using var host = await VigilHost.StartForTestAsync();
         using var raw = await RawHttp2.ConnectAsync(new Uri(host.Urls[0]), timeout.Token);
         await OpenAsync(0);

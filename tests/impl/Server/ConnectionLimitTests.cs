@@ -29,7 +29,7 @@ public sealed class ConnectionLimitTests : IAsyncLifetime
     /// <summary>The frame size that Kestrel advertises, which is RFC 9113's default.</summary>
     private const int MaxFrameBytes = 16 * 1024;
 
-    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(120));
+    private readonly CancellationTokenSource _timeout = new(Hang.Timeout);
     private readonly FakeTimeProvider _time = new();
     private WebApplication? _app;
 

@@ -21,7 +21,7 @@ public sealed class HostingTests
     [Fact]
     public async Task A_server_can_be_started_and_stopped_in_process()
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         await using var host = await VigilHost.StartForTestAsync(timeout.Token);
         await using var client = VigilChannel.Connect(host.Urls[0]);
         await client.PutAsync("greeting", "hello", timeout.Token);
@@ -33,7 +33,7 @@ public sealed class HostingTests
     [Fact]
     public async Task Vigil_can_be_added_to_an_existing_ASP_NET_Core_host()
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.WebHost.ConfigureKestrel(kestrel =>
@@ -51,7 +51,7 @@ public sealed class HostingTests
     [Fact]
     public async Task An_application_serves_its_own_endpoints_next_to_the_store()
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         await using var app = ColorsApp.Build(webPort: 0, clientPort: 0);
         await app.StartAsync(timeout.Token);
         string[] urls = [.. app.Urls];
@@ -77,7 +77,7 @@ public sealed class HostingTests
     [Fact]
     public async Task Peer_calls_are_refused_at_client_URLs()
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         var folder = Directory.CreateTempSubdirectory("vigil-hosting-");
         try
         {

@@ -18,7 +18,7 @@ namespace Vigil.Tests.Impl.Server;
 [Trait("Category", "Slow")]
 public sealed class JwtTests : IAsyncLifetime
 {
-    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(Hang.Timeout);
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("vigil-jwt-");
     private readonly List<VigilHost> _hosts = [];
 

@@ -24,7 +24,7 @@ public sealed class LargeResponseTests : IAsyncLifetime
     private static readonly string[] Values =
         [.. Enumerable.Range(0, 12).Select(static start => string.Concat(Enumerable.Range(start, 30_000)))];
 
-    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromMinutes(2));
+    private readonly CancellationTokenSource _timeout = new(Hang.Timeout);
     private readonly HttpClient _http = Direct.Http();
     private readonly Task<VigilHost> _host = VigilHost.StartForTestAsync();
     private string _url = "";

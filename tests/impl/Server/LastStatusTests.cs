@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Vigil.Api;
 using Vigil.Client.Hosting;
 using Vigil.Server.Hosting;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Server;
@@ -17,7 +18,7 @@ public sealed class LastStatusTests : IAsyncLifetime
     private const int Rounds = 50;
     private const string Watch = "/etcdserverpb.Watch/Watch";
 
-    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(Hang.Timeout);
     private VigilHost? _host;
 
     private VigilHost Host => _host ?? throw new InvalidOperationException("The server has not started.");

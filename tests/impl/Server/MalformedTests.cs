@@ -20,7 +20,7 @@ namespace Vigil.Tests.Impl.Server;
 [Trait("Category", "Slow")]
 public sealed class MalformedTests : IDisposable
 {
-    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(Hang.Timeout);
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("vigil-malformed-");
     private readonly LogLines _log = new();
 

@@ -2,6 +2,7 @@ using Grpc.Core;
 using Microsoft.Extensions.Time.Testing;
 using Vigil.Replica;
 using Vigil.Seams;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Server;
@@ -102,7 +103,7 @@ public sealed class MemoryShareTests
         Assert.Equal(10, share.UsedBytes);
 
         _time.Advance(TimeSpan.FromSeconds(1));
-        using var borrowed = await borrowing.WaitAsync(TimeSpan.FromMinutes(1));
+        using var borrowed = await borrowing.WaitAsync(Hang.Timeout);
         Assert.Equal(0, stalled.Aborts);
         Assert.Null(share.TryReserve(1, holder: null));
 
@@ -114,7 +115,7 @@ public sealed class MemoryShareTests
         ServedMember.AssertFailsAsync(StatusCode.ResourceExhausted, "etcdserver: too many requests", call);
 
     private Task<MemoryShare.Reservation> ReserveAsync(long bytes) =>
-        _share.ReserveAsync(bytes, holder: null, CancellationToken.None).AsTask().WaitAsync(TimeSpan.FromMinutes(1));
+        _share.ReserveAsync(bytes, holder: null, CancellationToken.None).AsTask().WaitAsync(Hang.Timeout);
 
     private sealed class Heap : IHeap
     {

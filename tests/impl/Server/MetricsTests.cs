@@ -19,7 +19,7 @@ public sealed partial class MetricsTests : IAsyncLifetime
     /// <summary>Files with expressions over metrics.</summary>
     private static readonly string[] Readers = ["deploy/prometheus/alerts.yaml", ".ci/metrics"];
 
-    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(Hang.Timeout);
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("vigil-metrics-");
     private readonly HttpClient _http = Direct.Http();
     private readonly List<VigilHost> _hosts = [];

@@ -14,7 +14,7 @@ namespace Vigil.Tests.Impl.Server;
 /// <summary>What a durable member logs.</summary>
 public sealed class NodeLogTests : IDisposable
 {
-    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(Hang.Timeout);
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("vigil-log-");
     private readonly LogLines _log = new();
 

@@ -16,7 +16,7 @@ public sealed class PagesTests : IAsyncLifetime
     private const string AllReady =
         "[+]data_corruption ok\n[+]serializable_read ok\n[+]linearizable_read ok\n[+]non_learner ok\nok\n";
 
-    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(Hang.Timeout);
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("vigil-pages-");
     private readonly HttpClient _http = Direct.Http();
     private VigilHost? _host;

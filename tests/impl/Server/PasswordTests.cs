@@ -20,7 +20,7 @@ public sealed class PasswordTests : IAsyncLifetime
 
     private static readonly string[] Tried = ["", "old", "new", "secret"];
 
-    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(Hang.Timeout);
     private VigilHost? _host;
 
     public async Task InitializeAsync()

@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Time.Testing;
 using Vigil.Replica;
 using Vigil.Server.Hosting.Transport;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Server;
@@ -44,7 +45,7 @@ public sealed class RequestBodiesTests
         await ServedMember.AssertFailsAsync(
             StatusCode.ResourceExhausted,
             "etcdserver: too many requests",
-            stalled.AsTask().WaitAsync(TimeSpan.FromMinutes(1)));
+            stalled.AsTask().WaitAsync(Hang.Timeout));
         transport.Dispose();
         Assert.NotNull(await waiting);
     }

@@ -7,6 +7,7 @@ using Vigil.Api;
 using Vigil.Replica;
 using Vigil.Seams.Hosting;
 using Vigil.Server;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Server;
@@ -14,9 +15,6 @@ namespace Vigil.Tests.Impl.Server;
 /// <summary>A member in memory, whose services are called directly, with the contexts of Grpc.Core.Testing.</summary>
 internal sealed class ServedMember : IDisposable
 {
-    /// <summary>Ends a test that waits for something which never comes.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
     private readonly CancellationTokenSource _stopping = new();
     private readonly MemberAssembly _assembly;
 
@@ -44,7 +42,7 @@ internal sealed class ServedMember : IDisposable
     /// <summary>Asserts that a call ends with exactly this status.</summary>
     public static async Task AssertFailsAsync(StatusCode code, string text, Task call)
     {
-        var failure = await Assert.ThrowsAsync<RpcException>(() => call.WaitAsync(Patience));
+        var failure = await Assert.ThrowsAsync<RpcException>(() => call.WaitAsync(Hang.Timeout));
         Assert.Equal((code, text), (failure.StatusCode, failure.Status.Detail));
     }
 
@@ -97,13 +95,13 @@ internal sealed class ServedMember : IDisposable
             return ReadAsync();
         }
 
-        public Task<WatchResponse> ReadAsync() => _responses.Reader.ReadAsync().AsTask().WaitAsync(Patience);
+        public Task<WatchResponse> ReadAsync() => _responses.Reader.ReadAsync().AsTask().WaitAsync(Hang.Timeout);
 
         /// <summary>Breaks the connection, and waits for the end of the service's method.</summary>
         public async Task DropAsync()
         {
             await _connection.CancelAsync();
-            await Served.WaitAsync(Patience);
+            await Served.WaitAsync(Hang.Timeout);
         }
 
         public void Dispose()

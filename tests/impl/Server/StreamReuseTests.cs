@@ -9,6 +9,7 @@ using Microsoft.Extensions.Logging;
 using Vigil.Client;
 using Vigil.Client.Hosting;
 using Vigil.Server.Hosting;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Server;
@@ -19,7 +20,7 @@ public sealed class StreamReuseTests
     [Fact]
     public async Task A_call_is_answered_if_its_stream_was_scheduled_after_the_previous_response()
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
         var streams = new List<object>();
         await using var app = BuildHost(onRequest: context =>
         {

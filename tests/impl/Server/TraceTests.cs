@@ -16,7 +16,7 @@ public sealed class TraceTests : IAsyncLifetime
 {
     private const int Members = 3;
 
-    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(Hang.Timeout);
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("vigil-traces-");
     private readonly List<VigilHost> _hosts = [];
 

@@ -6,6 +6,7 @@ using Vigil.Client.Hosting;
 using Vigil.Core;
 using Vigil.Server.Hosting;
 using Vigil.Sim.Audit;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Server;
@@ -17,7 +18,7 @@ namespace Vigil.Tests.Impl.Server;
 public sealed class TxnOpsTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("vigil-txn-");
-    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(Hang.Timeout);
 
     public void Dispose()
     {

@@ -12,7 +12,7 @@ namespace Vigil.Tests.Impl.Server;
 /// <summary>A complete server, called the way other clients call it.</summary>
 public sealed class WireTests : IAsyncLifetime
 {
-    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(Hang.Timeout);
     private readonly LogLines _log = new();
     private VigilHost? _host;
     private GrpcChannel? _channel;

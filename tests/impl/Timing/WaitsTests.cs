@@ -11,7 +11,7 @@ public sealed class WaitsTests : IDisposable
     private static readonly double[] Parts = [24, 24, 24, 24, 4];
 
     private readonly ManualClock _clock = new();
-    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(30));
+    private readonly CancellationTokenSource _timeout = new(Hang.Timeout);
 
     public void Dispose() => _timeout.Dispose();
 

@@ -1,6 +1,7 @@
 using Vigil.Seams;
 using Vigil.Seams.Hosting;
 using Vigil.Sim.Engine;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Contracts;
@@ -10,15 +11,12 @@ internal sealed record Machine(TimeProvider Clock, ISpawner Spawner, IEntropy En
 {
     private const int StepsMax = 100_000;
 
-    /// <summary>How long a test on the real side may take. It ends much earlier, or never.</summary>
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
-
     /// <summary>Runs a test on one side; on the simulated one under several schedules.</summary>
     public static async Task RunAsync(Side side, Func<Machine, Task> test)
     {
         if (side == Side.Real)
         {
-            await test(new Machine(TimeProvider.System, new PoolSpawner(), new OsEntropy())).WaitAsync(Timeout);
+            await test(new Machine(TimeProvider.System, new PoolSpawner(), new OsEntropy())).WaitAsync(Hang.Timeout);
             return;
         }
 

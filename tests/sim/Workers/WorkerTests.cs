@@ -1,4 +1,5 @@
 using Vigil.Sim.Engine;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Workers;
@@ -6,8 +7,6 @@ namespace Vigil.Tests.Sim.Workers;
 /// <summary>Several threads return the same results in the same order as one, and stop when the caller does.</summary>
 public sealed class WorkerTests
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
-
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
@@ -29,7 +28,7 @@ public sealed class WorkerTests
             Assert.True(place >= 0, "The first result came only with the others.");
         }
 
-        int WaitUnlessFirst(int place) => place == 0 || isTaken.Wait(Timeout) ? place : -1;
+        int WaitUnlessFirst(int place) => place == 0 || isTaken.Wait(Hang.Timeout) ? place : -1;
     }
 
     [Theory]
@@ -65,7 +64,7 @@ public sealed class WorkerTests
     public void Two_workers_run_concurrently()
     {
         using var meeting = new Barrier(2);
-        Assert.All(ThreadWorkers.Of(2).InOrder(2, _ => meeting.SignalAndWait(Timeout)), Assert.True);
+        Assert.All(ThreadWorkers.Of(2).InOrder(2, _ => meeting.SignalAndWait(Hang.Timeout)), Assert.True);
     }
 
     [Theory]
@@ -89,7 +88,7 @@ public sealed class WorkerTests
         {
             if (place == 3 && count > 1)
             {
-                Assert.True(later.Wait(Timeout));
+                Assert.True(later.Wait(Hang.Timeout));
             }
 
             if (place > 3)

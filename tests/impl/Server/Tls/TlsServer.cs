@@ -10,7 +10,7 @@ namespace Vigil.Tests.Impl.Server.Tls;
 internal sealed class TlsServer : IAsyncDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("vigil-tls-");
-    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(Hang.Timeout);
     private VigilHost? _host;
 
     public TlsServer()
