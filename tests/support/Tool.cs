@@ -50,7 +50,7 @@ internal sealed class Tool
         [NewerEtcd] = new("etcd 3.5 or later", "etcd")
         {
             Variable = TestVariables.NewerEtcd,
-            Probe = ["--log-format", "json", "--version"],
+            Probe = ["--enable-log-rotation", "--version"],
         },
         [Etcdctl] = new("etcdctl that restores snapshots", "etcdctl")
         {
