@@ -21,7 +21,8 @@ internal static class FailureReport
     /// <param name="failure">The failure.</param>
     /// <param name="place">The location of the test.</param>
     /// <param name="cause">The choice that decides the failure; null if it is not known.</param>
-    public static WorkerFailure Of(SimulationFailure failure, TestPlace place, CauseReport? cause)
+    /// <param name="isMinimal">Whether shrinking has shown that the failure needs its pauses and faults.</param>
+    public static WorkerFailure Of(SimulationFailure failure, TestPlace place, CauseReport? cause, bool isMinimal)
     {
         var exception = failure.Report?.Broken?.Exception;
         var isRace = exception is DataRaceException;
@@ -32,11 +33,12 @@ internal static class FailureReport
             lines[true].Select(static line => $"\n   {line.Who} {line.What[Narrator.Still.Length..]}"));
         failure = failure with { Lines = [.. lines[false].Select(line => WithoutName(line, place.Name))] };
         var deciding = Deciding(failure, cause is { IsDecisive: true } ? cause.To.Choices : place.DecidedAfter);
+        var isCauseKnown = isMinimal || !deciding.Exists(i => failure.Lines[i].IsOfSearch);
         var schedule = failure.Schedule with
         {
             Test = place.Name,
             Message = message,
-            Place = deciding is [var first, ..]
+            Place = isCauseKnown && deciding is [var first, ..]
                 ? place with { DecidedAfter = failure.Lines[first].Place.Choices }
                 : place,
         };
@@ -47,7 +49,7 @@ internal static class FailureReport
         var details = $"{message}\n{stack}\n{scenario}".TrimEnd()
             + (output.Length > 0 ? $"\n\noutput:\n{output}" : "");
         var text = Section(isRace ? "RACE" : "BROKEN", $"{message}\n{stack}") + Section("output", EndOf(output))
-            + Section("scenario", scenario) + Story(failure, deciding) + failure.Notes;
+            + Section("scenario", scenario) + Story(failure, deciding, isCauseKnown) + failure.Notes;
         return new WorkerFailure(message, failure.Seed, failure.FollowsFromSeed, text, schedule.Write(), schedule.Hash)
         {
             StackTrace = stack,
@@ -135,11 +137,11 @@ internal static class FailureReport
         return told;
     }
 
-    private static string Story(SimulationFailure failure, List<int> deciding)
+    private static string Story(SimulationFailure failure, List<int> deciding, bool isCauseKnown)
     {
         var count = failure.Lines.Count - 1;
-        var text = new StringBuilder(
-            count == 0 ? "" : deciding.Count == 0 ? "trace\n" : "trace     > marks the steps that cause the failure\n");
+        var marked = isCauseKnown ? "the steps that cause the failure" : "pauses and faults, which might be unrelated";
+        var text = new StringBuilder(count == 0 ? "" : deciding is [] ? "trace\n" : $"trace     > marks {marked}\n");
         var next = 0;
         foreach (var i in Told(failure.Lines, deciding).Append(count))
         {

@@ -27,6 +27,9 @@ internal sealed class FailureAnalysis(Func<SimWorld, Task> test, SimulationOptio
     /// <summary>Whether shrinking has used up its time.</summary>
     public bool IsCutShort { get; private set; }
 
+    /// <summary>Whether the failure needs the pauses and faults that shrinking has left.</summary>
+    public bool IsMinimal => !FailsAlways && !IsCutShort;
+
     /// <summary>
     /// Whether the failure repeats with its schedule, while other schedules still pass: then state that executions have
     /// left behind is not enough to cause it.

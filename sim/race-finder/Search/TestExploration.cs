@@ -134,7 +134,7 @@ internal sealed class TestExploration(WorkerRequest request, SearchedTest test, 
                 ? answer with { NotSearched = why }
             : answer with
             {
-                Failure = FailureReport.Of(failure, test.Place(), analysis.Cause) with
+                Failure = FailureReport.Of(failure, test.Place(), analysis.Cause, analysis.IsMinimal) with
                 {
                     FollowsFromSeed = FollowsFromSeed(failure, escalation),
                     FailsAlways = analysis.FailsAlways,

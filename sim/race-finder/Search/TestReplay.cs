@@ -36,7 +36,8 @@ internal sealed class TestReplay(WorkerRequest request, SearchedTest test, Actio
         {
             var cause = request.RanksCauses ? TestFailures.RankCauses(failure.Schedule, test.RunAsync) : null;
             place = place with { Assembly = request.Assembly, DecidedAfter = replay.IsExact ? place.DecidedAfter : 0 };
-            answer = answer with { Failure = FailureReport.Of(failure, place, cause) };
+            var isMinimal = !replay.IsExact || place.DecidedAfter > 0;
+            answer = answer with { Failure = FailureReport.Of(failure, place, cause, isMinimal) };
         }
 
         if (request.WaitsForDebugger)

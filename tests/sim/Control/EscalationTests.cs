@@ -80,6 +80,20 @@ public sealed class EscalationTests
     }
 
     [Fact]
+    public async Task The_pauses_of_an_unshrunk_failure_are_not_called_its_cause()
+    {
+        const string Name = $"{Tests}.BugTests.Lost_update";
+        var tests = await Opened.Value;
+
+        var found = (await tests.SearchAsync(Name, new ScheduleOptions { ShrinkTime = TimeSpan.Zero })).Failure;
+
+        Assert.NotNull(found);
+        Assert.Contains("> marks pauses and faults, which might be unrelated", found.Text, StringComparison.Ordinal);
+        var again = await tests.ReplayAsync(Name, SimulationSchedule.Read(found.Schedule), false, null, default);
+        Assert.Equal(found.Text, again?.Text);
+    }
+
+    [Fact]
     public async Task A_race_on_a_field_that_does_no_harm_is_only_a_warning()
     {
         var result = await SearchAsync("Flag_that_is_polled");
