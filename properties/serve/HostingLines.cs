@@ -11,7 +11,7 @@ public static class HostingLines
 {
     private const string ReachedFile = "reached.txt";
 
-    private static readonly HashSet<int> Reached = [];
+    private static readonly HashSet<int> Reached = ReachedByAllMachines();
 
     /// <summary>Called by instrumented code at the beginning of each branch.</summary>
     public static void Reach(int id) => Reached.Add(id);
@@ -54,6 +54,19 @@ public static class HostingLines
     private static async Task RecordAsync(SimWorld world)
     {
         await ServeExecution.RunAsync(world);
-        File.WriteAllLines(Path.Combine(AppContext.BaseDirectory, ReachedFile), Reached.Select(static id => $"{id}"));
+        File.WriteAllLines(
+            Path.Combine(AppContext.BaseDirectory, ReachedFile), ReachedByAllMachines().Select(static id => $"{id}"));
+    }
+
+    /// <summary>Each machine has its own static fields, but all of them share <see cref="AppContext"/>.</summary>
+    private static HashSet<int> ReachedByAllMachines()
+    {
+        if (AppContext.GetData(ReachedFile) is not HashSet<int> reached)
+        {
+            reached = [];
+            AppContext.SetData(ReachedFile, reached);
+        }
+
+        return reached;
     }
 }

@@ -25,8 +25,9 @@ public sealed class ClientStateTests
 
     [Simulated(Executions = 500)]
     public Task Each_address_gets_one_connection() => Concurrently.Test(() => new Connections(Connect))
-        .Operation(Keys, (connections, url) => connections.To(url) == connections.To(url + "/"), "IsReused")
+        .Operation(Keys, (connections, url) => Assert.Same(connections.To(url), connections.To(url + "/")), "Reuse")
         .Operation(connections => connections.Dispose())
+        .WithoutValues()
         .CheckAsync();
 
     [Simulated(Executions = 500)]

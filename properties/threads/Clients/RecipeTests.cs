@@ -16,6 +16,7 @@ public sealed class RecipeTests
         .Operation(user => user.WriteLockAsync().MustSucceedAsync())
         .Operation(user => user.ReadLockAsync().MustSucceedAsync())
         .Operation(user => user.CampaignAsync().MustSucceedAsync()).OnThread(1)
+        .WithoutValues()
         .CheckAsync();
 
     [Simulated(Executions = 500)]
@@ -31,6 +32,7 @@ public sealed class RecipeTests
     public Task A_cache_shows_the_writes_that_callers_wait_for() => Users
         .Operation(Inputs.Keys, (user, key) => user.ReadOwnWriteAsync(key).MustSucceedAsync())
         .Operation(user => user.Member.Channel.Break())
+        .WithoutValues()
         .CheckAsync();
 
     [Simulated(Executions = 500)]

@@ -29,6 +29,7 @@ public sealed class HostStateTests
         .Operation(heap => heap.Collect())
         .Operation(heap => heap.KeepRoom())
         .WithMaxCalls(before: 0, perThread: 1, after: 0)
+        .WithoutValues()
         .CheckAsync();
 
     [Simulated(Executions = 300)]
@@ -41,6 +42,7 @@ public sealed class HostStateTests
         .Test(() => new PeerChannels { TimeLimit = TimeSpan.FromSeconds(1) })
         .Operation(Ids, (channels, port) => Assert.NotNull(channels.Connect($"http://127.0.0.1:{port}")), "Connect")
         .Operation(channels => channels.Dispose())
+        .WithoutValues()
         .CheckAsync();
 
     private static ConcurrentTest<(T Target, LevelLog Log)> Logging<T>(Func<LevelLog, T> create)

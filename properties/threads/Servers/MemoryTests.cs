@@ -21,9 +21,9 @@ public sealed class MemoryTests
         .CheckInvariantAsync(share => share.UsedBytes == 0);
 
     [Simulated(Executions = 200)]
-    public Task A_transfer_meter_is_linearizable() => Concurrently.Test(() => new TransferMeter(TimeProvider.System))
+    public Task A_transfer_meter_is_linearizable() => Concurrently.Test(() => new TransferMeter(new TickingClock()))
         .Operation(Gen.Elements(false, true), (meter, isWaiting) => meter.Record(bytes: 1, isWaiting), "Record")
-        .Operation(meter => meter.Lag >= TimeSpan.Zero, "Lag")
+        .Operation(meter => meter.Lag)
         .CheckAsync();
 
     [Simulated(Executions = 200)]
@@ -82,5 +82,15 @@ public sealed class MemoryTests
         {
             // There is no free memory.
         }
+    }
+
+    /// <summary>Advances by one second whenever it is read, so that the order of the calls decides the times.</summary>
+    private sealed class TickingClock : TimeProvider
+    {
+        private long _seconds;
+
+        public override long TimestampFrequency => 1;
+
+        public override long GetTimestamp() => Interlocked.Increment(ref _seconds);
     }
 }

@@ -20,6 +20,7 @@ public sealed class PeerTests
     public Task A_new_snapshot_ends_the_previous_snapshot() => Concurrently.Test(CreateIntake)
         .Operation(ReceiveStalledAsync)
         .WithMaxCalls(before: 1, perThread: 1, after: 1)
+        .WithoutValues()
         .CheckAsync();
 
     [Simulated(Executions = 300)]
@@ -32,6 +33,7 @@ public sealed class PeerTests
     [Simulated(Executions = 300)]
     public Task A_trace_that_was_learned_is_forwarded() => Concurrently.Test(() => new NodeTraces())
         .Operation(Sequences, LearnAndForward)
+        .WithoutValues()
         .CheckAsync();
 
     private static Task AskAsync(PeerQuery query, string url) =>

@@ -43,6 +43,7 @@ public sealed class ServiceTests
         .Operation(member => LockAsync(member).MustSucceedAsync(), "Lock")
         .Operation(member => CampaignAsync(member).MustSucceedAsync(), "Campaign")
         .WithMaxCalls(before: 0, perThread: 2, after: 0)
+        .WithoutValues()
         .CheckAsync();
 
     [Simulated(Executions = 25)]
