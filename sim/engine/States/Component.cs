@@ -133,7 +133,7 @@ internal sealed class Component<TInput, TOutput, TView> : IComponent
         {
             if (_numbers.Find(hash) is var known and >= 0)
             {
-                _states[known].OtherPath = path;
+                _states[known].NotePath(path);
                 return known;
             }
         }
@@ -148,7 +148,7 @@ internal sealed class Component<TInput, TOutput, TView> : IComponent
             }
             else
             {
-                _states[number].OtherPath = path;
+                _states[number].NotePath(path);
             }
 
             return number;
@@ -160,9 +160,12 @@ internal sealed class Component<TInput, TOutput, TView> : IComponent
     /// <summary>A state with the first path and the latest path that led to it, and its steps so far.</summary>
     private sealed record KnownState(TView View, Inputs? Path)
     {
-        public Inputs? OtherPath { get; set; }
+        public Inputs? OtherPath { get; private set; }
 
         public KnownStep[] Steps { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = [];
+
+        /// <summary>Notes another path to this state. Two threads that run the same step have the same path.</summary>
+        public void NotePath(Inputs? path) => OtherPath = path == Path ? OtherPath : path;
 
         public (int Next, TOutput[] Outputs)? Find(TInput input)
         {

@@ -65,6 +65,30 @@ public sealed class StateHashTests
         Assert.Contains(expected ?? "", audit.Mismatch ?? "", StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_step_that_two_workers_run_at_once_gives_the_audit_no_second_path()
+    {
+        var otherWorker = new Queue<Action>();
+        var counter = new Component<int, int, int>(CreateCounter, _hasher);
+        otherWorker.Enqueue(() => counter.Step(state: 0, input: 1));
+
+        var odd = counter.Step(state: 0, input: 1).Next;
+        Assert.Equal(0, counter.Step(odd, input: 1).Next);
+
+        Assert.Empty(otherWorker);
+        Assert.Equal(1, counter.Audit(int.MaxValue).Steps);
+
+        Counter CreateCounter()
+        {
+            if (otherWorker.TryDequeue(out var step))
+            {
+                step();
+            }
+
+            return new Counter(modulus: 2);
+        }
+    }
+
     private static object[] CreateGraphs()
     {
         var shared = new List<int>();
