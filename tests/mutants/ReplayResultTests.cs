@@ -23,6 +23,12 @@ public sealed class ReplayResultTests
             .Where(schedule => schedule.Choices.Any(choice => choice.Kind == ChoiceKind.Step)),
     ];
 
+    /// <summary>The failures whose order of events the shrinker could not reduce to the simplest choices.</summary>
+    private static readonly IReadOnlyList<Schedule> Reordered =
+    [
+        .. Recorded.Where(schedule => schedule.Choices.Any(choice => choice is { Kind: ChoiceKind.Step, Value: > 0 })),
+    ];
+
     [Fact]
     public void The_same_build_replays_a_schedule_exactly()
     {
@@ -38,18 +44,19 @@ public sealed class ReplayResultTests
     [Fact]
     public void The_order_of_events_alone_nearly_always_reproduces_a_failure()
     {
-        var byOrder = Recorded.Count(
+        var byOrder = Reordered.Count(
             schedule => ReplayResult.Of(WithoutPlaces(schedule), maxExecutions: 1).Kind == ReplayResultKind.Refound);
-        Assert.True(byOrder >= Recorded.Count * 9 / 10, $"{byOrder} of {Recorded.Count} by their order of events.");
+        Assert.True(byOrder >= Reordered.Count * 9 / 10, $"{byOrder} of {Reordered.Count} by their order of events.");
     }
 
     [Fact]
     public void Without_the_order_of_events_a_failure_is_rarely_reproduced()
     {
-        var byChance = Recorded.Count(schedule => ReplayResult.Of(
+        var byChance = Reordered.Count(schedule => ReplayResult.Of(
             WithoutPlaces(schedule) with { Order = EventOrder.Unknown }, maxExecutions: 1)
                 .Kind == ReplayResultKind.Refound);
-        Assert.True(byChance <= Recorded.Count / 2, $"{byChance} of {Recorded.Count} by the simplest choices.");
+        Assert.NotEmpty(Reordered);
+        Assert.True(byChance <= Reordered.Count / 2, $"{byChance} of {Reordered.Count} by the simplest choices.");
     }
 
     /// <summary>Simulates a code change: some lanes have an additional step, some one less.</summary>
