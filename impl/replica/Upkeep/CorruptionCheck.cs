@@ -19,6 +19,9 @@ internal sealed class CorruptionCheck(
 {
     private const int MaxAttempts = 10;
 
+    /// <summary>Stands for the revision that this member has when it compares.</summary>
+    private const long Current = 0;
+
     /// <summary>The attempts in which an absent member can still settle a difference before CORRUPT.</summary>
     private const int AttemptsBeforeAlarm = 3;
 
@@ -54,6 +57,7 @@ internal sealed class CorruptionCheck(
     {
         var differences = 0;
         var attempt = 0;
+        var revision = Current;
         while (attempt < MaxAttempts)
         {
             // A leader may have to send a snapshot before it can confirm a read, and must compare before that.
@@ -64,12 +68,16 @@ internal sealed class CorruptionCheck(
                 isCurrent = await TryCatchUpAsync(ending);
             }
 
-            if (await CompareAsync(ending) is { } comparison)
+            if (await CompareAsync(revision, ending) is { } comparison)
             {
                 if (TrySettle(comparison, isCurrent, isFirstAttempt: attempt == 0))
                 {
                     return;
                 }
+
+                // While writes continue, a slow member never has the current revision. It reaches this one soon.
+                var isRepeated = revision == Current && isCurrent && comparison.Differing.Count == 0;
+                revision = isRepeated ? comparison.Revision : Current;
 
                 // Only comparisons count as attempts, because no snapshot is sent before the first comparison.
                 attempt++;
@@ -138,9 +146,10 @@ internal sealed class CorruptionCheck(
     /// A member with another history can have a revision that the others never reach. It then compares at the revision
     /// at which they found a difference.
     /// </remarks>
-    private async Task<HashComparison?> CompareAsync(CancellationToken ending)
+    private async Task<HashComparison?> CompareAsync(long revision, CancellationToken ending)
     {
-        var current = await CompareAtAsync(revision: 0, ending);
+        var isSufficient = revision >= Math.Max(node.Store.CompactRevision, node.Verification.DisputedRevision);
+        var current = await CompareAtAsync(isSufficient ? revision : Current, ending);
         return current is { Agreeing.Count: 1, Differing.Count: 0 }
             && node.Verification.DisputedRevision is > 0 and var disputed
             && await CompareAtAsync(disputed, ending) is { IsVerified: false, Differing.Count: > 0 } earlier
