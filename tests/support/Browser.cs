@@ -6,9 +6,6 @@ namespace Vigil.Tests.Support;
 /// <summary>A page in a headless browser, with its errors and requests since it was opened.</summary>
 internal sealed class Browser : IAsyncDisposable
 {
-    /// <summary>How long anything in the browser may take before it counts as hanging.</summary>
-    public const int TimeoutMilliseconds = 120_000;
-
     /// <summary>
     /// The delay of each response from a server. A test that doesn't wait for a response then fails on every
     /// machine, instead of only on a busy one.
@@ -39,7 +36,7 @@ internal sealed class Browser : IAsyncDisposable
     {
         _browser = browser;
         _page = page;
-        page.DefaultTimeout = TimeoutMilliseconds;
+        page.DefaultTimeout = Hang.Milliseconds;
         page.PageError += (_, error) => _errors.Enqueue(error.Message);
         page.Console += (_, said) => Note(said.Message);
         page.RequestFailed += (_, failed) => _errors.Enqueue($"{failed.Request.Url}: {failed.Request.FailureText}");
@@ -65,7 +62,7 @@ internal sealed class Browser : IAsyncDisposable
             Headless = true,
             Args = Flags,
             DefaultViewport = new ViewPortOptions { Width = width, Height = height },
-            Timeout = TimeoutMilliseconds,
+            Timeout = Hang.Milliseconds,
         });
         try
         {
@@ -81,7 +78,7 @@ internal sealed class Browser : IAsyncDisposable
 
             // A busy machine can exceed the few seconds that a page allows for a request.
             await shown._page.EvaluateExpressionOnNewDocumentAsync(
-                $"AbortSignal.timeout = AbortSignal.timeout.bind(AbortSignal, {TimeoutMilliseconds})");
+                $"AbortSignal.timeout = AbortSignal.timeout.bind(AbortSignal, {Hang.Milliseconds})");
             await shown._page.GoToAsync(new Uri(file).AbsoluteUri, WaitUntilNavigation.Load);
             return shown;
         }
@@ -106,7 +103,7 @@ internal sealed class Browser : IAsyncDisposable
     {
         for (var waited = 0; !_errors.Any(error => error.Contains(words, StringComparison.Ordinal)); waited += 20)
         {
-            if (waited > TimeoutMilliseconds)
+            if (waited > Hang.Milliseconds)
             {
                 throw new TimeoutException($"The page did not say {words}, but: {string.Join("; ", _errors)}");
             }

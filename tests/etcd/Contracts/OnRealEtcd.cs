@@ -35,7 +35,7 @@ public sealed class OnRealEtcd
         var program = ServerProgram.Etcd(Tool.PathOf(Tool.NewerEtcd));
         await using var fleet = await Fleet.StartAsync(FleetOptions.Temporary(program, Members.Count));
         using var members = new RealMembers(fleet);
-        await contract(members).WaitAsync(TimeSpan.FromSeconds(180 + (2 * Transfers)));
+        await contract(members).WaitAsync(Hang.Timeout + TimeSpan.FromSeconds(2 * Transfers));
     }
 
     private sealed class RealMembers(Fleet fleet) : Members, IDisposable

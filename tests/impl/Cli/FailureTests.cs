@@ -56,7 +56,7 @@ public sealed class FailureTests : IDisposable
     {
         var host = await StartAsync();
         using var client = VigilChannel.Connect(host.Urls[0]);
-        var lease = await client.GrantLeaseAsync(TimeSpan.FromSeconds(2), _timeout.Token);
+        var lease = await client.GrantLeaseAsync(TimeSpan.FromSeconds(10), _timeout.Token);
         using var output = Stream.Synchronized(new MemoryStream());
         using var errors = new StringWriter { NewLine = "\n" };
         var keeping = VigilCommand.RunAsync(
@@ -69,7 +69,7 @@ public sealed class FailureTests : IDisposable
 
         await host.DisposeAsync();
         Assert.Equal(0, await keeping.WaitAsync(_timeout.Token));
-        Assert.StartsWith($"Warning: Lease {lease.ID:x} was not renewed for 2 s", errors.ToString(), default);
+        Assert.StartsWith($"Warning: Lease {lease.ID:x} was not renewed for 10 s", errors.ToString(), default);
     }
 
     [Fact]

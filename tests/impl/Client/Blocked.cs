@@ -1,3 +1,5 @@
+using Vigil.Tests.Support;
+
 namespace Vigil.Tests.Impl.Client;
 
 /// <summary>
@@ -47,7 +49,7 @@ internal sealed class Blocked : SynchronizationContext
     /// <summary>As <see cref="Get"/>.</summary>
     public static void Wait(Task work)
     {
-        if (!((IAsyncResult)work).AsyncWaitHandle.WaitOne(TimeSpan.FromSeconds(20)))
+        if (!((IAsyncResult)work).AsyncWaitHandle.WaitOne(Hang.Timeout))
         {
             throw new TimeoutException("It waits for the thread that waits for it.");
         }

@@ -19,8 +19,6 @@ namespace Vigil.Tests.Impl.Embedded;
 /// <summary>A store works with a host's services, configuration, health checks, logs and metrics.</summary>
 public sealed class HostingTests : IDisposable
 {
-    private const int TimeoutMilliseconds = 120_000;
-
     private readonly TemporaryFolder _folder = new();
     private readonly HostApplicationBuilder _builder = Host.CreateEmptyApplicationBuilder(null);
     private readonly Channel<string?> _events = Channel.CreateUnbounded<string?>();
@@ -33,7 +31,7 @@ public sealed class HostingTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact(Timeout = TimeoutMilliseconds)]
+    [Fact(Timeout = Hang.Milliseconds)]
     public async Task A_host_holds_the_directory_from_its_start_to_its_disposal()
     {
         _builder.Services.AddVigilStore(_folder.Path);
@@ -48,7 +46,7 @@ public sealed class HostingTests : IDisposable
         Assert.Equal("v", await store.GetStringAsync("k"));
     }
 
-    [Fact(Timeout = TimeoutMilliseconds)]
+    [Fact(Timeout = Hang.Milliseconds)]
     [Trait("Category", "Linux")]
     public async Task A_store_that_stops_is_logged_and_unhealthy()
     {
@@ -66,7 +64,7 @@ public sealed class HostingTests : IDisposable
         Assert.Equal(HealthStatus.Unhealthy, await CheckAsync(host));
     }
 
-    [Fact(Timeout = TimeoutMilliseconds)]
+    [Fact(Timeout = Hang.Milliseconds)]
     [Trait("Category", "Slow")]
     public async Task A_remote_store_reloads_and_reports_an_outage()
     {
@@ -76,7 +74,7 @@ public sealed class HostingTests : IDisposable
         _builder.Services.AddVigilStore(store);
         using var host = await StartAsync();
         await ChangeAsync(store, new PutOp("Color", "red"));
-        await using var lease = await store.HoldLeaseAsync(TimeSpan.FromSeconds(2));
+        await using var lease = await store.HoldLeaseAsync(TimeSpan.FromSeconds(10));
         Assert.Equal(HealthStatus.Healthy, await CheckAsync(host));
 
         await server.DisposeAsync();
@@ -86,7 +84,7 @@ public sealed class HostingTests : IDisposable
         Assert.Equal("red", _builder.Configuration["Color"]);
     }
 
-    [Fact(Timeout = TimeoutMilliseconds)]
+    [Fact(Timeout = Hang.Milliseconds)]
     public async Task The_configuration_follows_the_keys_and_outlasts_a_listener_that_throws()
     {
         await using var store = VigilStore.CreateInMemory();
@@ -113,7 +111,7 @@ public sealed class HostingTests : IDisposable
         Assert.Equal("4", configuration["Pool:Size"]);
     }
 
-    [Fact(Timeout = TimeoutMilliseconds)]
+    [Fact(Timeout = Hang.Milliseconds)]
     public async Task The_meter_has_the_operations_and_the_state_of_an_open_store()
     {
         _builder.Services.AddVigilStore(_ => Task.FromResult(VigilStore.CreateInMemory()));

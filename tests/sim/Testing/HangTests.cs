@@ -1,6 +1,7 @@
 using Vigil.Samples.Locks;
 using Vigil.Sim.Engine;
 using Vigil.Sim.Testing;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Testing;
@@ -8,8 +9,8 @@ namespace Vigil.Tests.Sim.Testing;
 /// <summary>An execution that never ends fails in bounded time, and the failure names the code that hangs.</summary>
 public sealed class HangTests
 {
-    private static readonly SimulationOptions Short =
-        new() { Executions = 100, ShrinkExecutionsMax = 20, StepTimeMax = TimeSpan.FromMilliseconds(400) };
+    private static readonly SimulationOptions Short = new() { Executions = 100, ShrinkExecutionsMax = 20 };
+    private static readonly SimulationOptions Impatient = Short with { StepTimeMax = Hang.StepTime };
 
     /// <summary>Ways in which a step can hang; each hangs until the test releases it.</summary>
     public static TheoryData<string> Kinds => ["blocks", "loops", "loops in a handler"];
@@ -21,7 +22,7 @@ public sealed class HangTests
         var released = new ManualResetEventSlim();
         try
         {
-            var found = Simulation.Search(Short, world => RunAsync(world, kind, released));
+            var found = Simulation.Search(Impatient, world => RunAsync(world, kind, released));
             var failure = found.Failure;
             Assert.NotNull(failure);
             Assert.Contains(" does not end: ", failure.Message, StringComparison.Ordinal);
@@ -93,7 +94,7 @@ public sealed class HangTests
     public void A_step_that_hangs_during_shrinking_does_not_replace_the_failure()
     {
         var released = new TaskCompletionSource();
-        var failure = Simulation.Search(Short with { StepTimeMax = TimeSpan.FromSeconds(2) }, world =>
+        var failure = Simulation.Search(Impatient, world =>
         {
             var isLarge = world.Choose("number", 1_000) > 0;
             (isLarge ? Task.CompletedTask : released.Task).Wait();

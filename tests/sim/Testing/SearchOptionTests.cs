@@ -1,6 +1,7 @@
 using Vigil.Samples.Locks;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Testing;
@@ -31,14 +32,14 @@ public sealed class SearchOptionTests
         using var meeting = new Barrier(2);
         Search(
             Few with { Executions = 2, Workers = 2, StepTimeMax = TimeSpan.Zero },
-            _ => Assert.True(meeting.SignalAndWait(TimeSpan.FromMinutes(1)))).ThrowIfFailed();
+            _ => Assert.True(meeting.SignalAndWait(Hang.Timeout))).ThrowIfFailed();
     }
 
     [Fact]
     public void A_step_that_hangs_on_a_worker_ends_the_search()
     {
         var released = new ManualResetEventSlim();
-        var options = Few with { Executions = 1, Seed = 9, Workers = 2, StepTimeMax = TimeSpan.FromMilliseconds(400) };
+        var options = Few with { Executions = 1, Seed = 9, Workers = 2, StepTimeMax = Hang.StepTime };
         var failure = Search(options, _ => released.Wait()).Failure;
         released.Set();
         Assert.Contains(" does not end: ", failure?.Message, StringComparison.Ordinal);

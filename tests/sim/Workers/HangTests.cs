@@ -1,4 +1,5 @@
 using Vigil.Sim.Engine;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Workers;
@@ -10,7 +11,7 @@ public sealed class HangTests
     public void A_hanging_step_is_reported_with_its_execution_and_task()
     {
         string[] results = [];
-        Watchdog.Within(new(TimeSpan.FromSeconds(2)), () => results = [.. ThreadWorkers.Of(2).InOrder(4, Run)]);
+        Watchdog.Within(new(Hang.StepTime), () => results = [.. ThreadWorkers.Of(2).InOrder(4, Run)]);
         Assert.Equal(["ended", "ended", "2: Step 1 does not end: server, loop", "ended"], results);
     }
 

@@ -1,6 +1,7 @@
 using Vigil.Client.Hosting;
 using Vigil.Core;
 using Vigil.Embedded;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Embedded.Contract;
@@ -17,7 +18,7 @@ public abstract class RemoteStoreContract : StoreContract
         await StopServerAsync();
     }
 
-    [Fact(Timeout = TimeoutMilliseconds)]
+    [Fact(Timeout = Hang.Milliseconds)]
     public async Task A_store_has_the_login_and_the_namespace_of_its_client()
     {
         await using var admin = VigilChannel.Connect(_url);
@@ -51,7 +52,7 @@ public abstract class RemoteStoreContract : StoreContract
         Assert.Equal("2", await client.GetStringAsync("app/k"));
     }
 
-    [Fact(Timeout = TimeoutMilliseconds)]
+    [Fact(Timeout = Hang.Milliseconds)]
     public async Task A_limit_or_an_outage_of_the_server_throws_a_documented_exception()
     {
         await Assert.ThrowsAsync<ArgumentException>(() => Store.PutAsync("k", new byte[1_700_000]));

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Vigil.Core;
 using Vigil.Embedded;
 using Vigil.Tests.Impl.Client;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Embedded.Contract;
@@ -9,8 +10,6 @@ namespace Vigil.Tests.Impl.Embedded.Contract;
 /// <summary>What a program can expect of a <see cref="VigilStore"/>, wherever the data is.</summary>
 public abstract class StoreContract : IAsyncLifetime
 {
-    protected const int TimeoutMilliseconds = 120_000;
-
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
 
     protected VigilStore Store { get; private set; } = null!;
@@ -19,7 +18,7 @@ public abstract class StoreContract : IAsyncLifetime
 
     public virtual Task DisposeAsync() => Store.DisposeAsync().AsTask();
 
-    [Fact(Timeout = TimeoutMilliseconds)]
+    [Fact(Timeout = Hang.Milliseconds)]
     public async Task Each_enumeration_of_a_watch_delivers_the_writes_since_the_call()
     {
         await Store.PutAsync("config/color", "old");
@@ -33,7 +32,7 @@ public abstract class StoreContract : IAsyncLifetime
         Assert.Equal(4, Store.CurrentRevision);
     }
 
-    [Fact(Timeout = TimeoutMilliseconds)]
+    [Fact(Timeout = Hang.Milliseconds)]
     public async Task Generated_requests_have_the_results_and_events_of_the_core()
     {
         var core = new WatchableStore();
@@ -62,7 +61,7 @@ public abstract class StoreContract : IAsyncLifetime
         AssertSame(events, await watch.SelectMany(response => response.Events).Take(events.Count).ToListAsync());
     }
 
-    [Fact(Timeout = TimeoutMilliseconds)]
+    [Fact(Timeout = Hang.Milliseconds)]
     public async Task A_swap_compares_a_value_a_revision_or_absence()
     {
         byte[] binary = [0xff, 0];
@@ -76,7 +75,7 @@ public abstract class StoreContract : IAsyncLifetime
         Assert.Null(await Store.GetStringAsync("missing"));
     }
 
-    [Theory(Timeout = TimeoutMilliseconds)]
+    [Theory(Timeout = Hang.Milliseconds)]
     [InlineData(SortOrder.None)]
     [InlineData(SortOrder.Descend)]
     public async Task A_scan_returns_the_pairs_of_one_read(SortOrder order)
@@ -120,7 +119,7 @@ public abstract class StoreContract : IAsyncLifetime
         });
     }
 
-    [Fact(Timeout = TimeoutMilliseconds)]
+    [Fact(Timeout = Hang.Milliseconds)]
     public async Task A_history_has_the_retained_changes_of_a_key_and_ends()
     {
         Assert.Equal("", await HistoryAsync());
@@ -144,7 +143,7 @@ public abstract class StoreContract : IAsyncLifetime
         Task<string> HistoryAsync() => DescribeAsync(Store.GetHistoryAsync("k"));
     }
 
-    [Fact(Timeout = TimeoutMilliseconds)]
+    [Fact(Timeout = Hang.Milliseconds)]
     public async Task A_lease_keeps_its_keys_until_it_is_revoked()
     {
         var lease = await Store.GrantLeaseAsync(Hour);
@@ -166,7 +165,7 @@ public abstract class StoreContract : IAsyncLifetime
         await AssertRejectedAsync(StoreError.LeaseNotFound, () => Store.RevokeLeaseAsync(lease.Id));
     }
 
-    [Fact(Timeout = TimeoutMilliseconds)]
+    [Fact(Timeout = Hang.Milliseconds)]
     public async Task A_watch_that_needs_compacted_history_fails_or_resynchronizes()
     {
         var options = StoreWatchOptions.For("k");
@@ -181,7 +180,7 @@ public abstract class StoreContract : IAsyncLifetime
         AssertSame(contents, (await Store.WatchAsync(options with { SnapshotFirst = true }).FirstAsync()).Snapshot);
     }
 
-    [Fact(Timeout = TimeoutMilliseconds)]
+    [Fact(Timeout = Hang.Milliseconds)]
     public async Task A_mistake_is_rejected_and_changes_nothing()
     {
         var (put, read) = (new PutOp("k", "v"), new RangeOp("k"));
@@ -205,7 +204,7 @@ public abstract class StoreContract : IAsyncLifetime
         Assert.Equal(1, (await Store.GetAsync("k")).Revision);
     }
 
-    [Fact(Timeout = TimeoutMilliseconds)]
+    [Fact(Timeout = Hang.Milliseconds)]
     public async Task Cancellation_and_disposal_end_what_is_waiting()
     {
         using var stop = new CancellationTokenSource();
@@ -229,7 +228,7 @@ public abstract class StoreContract : IAsyncLifetime
         }
     }
 
-    [Fact(Timeout = TimeoutMilliseconds)]
+    [Fact(Timeout = Hang.Milliseconds)]
     public async Task Calls_do_not_resume_on_the_callers_context() =>
         Assert.Equal(0, await Task.Run(() => Blocked.Run(() =>
         {

@@ -47,7 +47,7 @@ internal static class UiSteps
     public static string Until(string condition) =>
         "new Promise((done, fail) => { const begin = Date.now(); (function look() {"
         + $" const found = {condition}; if (found) done(found);"
-        + $" else if (Date.now() - begin < {Browser.TimeoutMilliseconds}) setTimeout(look, 20);"
+        + $" else if (Date.now() - begin < {Hang.Milliseconds}) setTimeout(look, 20);"
         + " else fail(new Error('It never came, but: ' + document.body.innerText)); })(); })";
 
     /// <summary>Finds and clicks an element in one turn, so that no refresh can replace it in between.</summary>
