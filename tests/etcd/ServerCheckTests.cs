@@ -11,6 +11,7 @@ namespace Vigil.Tests.Etcd;
 public sealed class ServerCheckTests
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_complete_server_passes_with_nothing_left_out()
     {
         var result = Search(keepsData: true, new ConformanceOptions());
@@ -21,6 +22,7 @@ public sealed class ServerCheckTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_server_that_loses_its_data_fails_unless_restarts_are_excluded()
     {
         var result = Search(keepsData: false, new ConformanceOptions { Excluded = AdapterFeatures.Restarts });

@@ -37,6 +37,7 @@ public sealed class ConnectionTests
     executions: 5);
 
     [Fact]
+    [Trait("Category", "Slow")]
     public Task Each_fault_ends_a_connection_as_on_Linux() => OnMachines.CheckAsync(static async world =>
     {
         Assert.Equal(SocketError.ConnectionRefused, await ErrorOfAsync(ConnectAsync()));

@@ -32,6 +32,7 @@ public sealed class FaultPatternTests
         FaultPatterns.Downtime, Disturbances.Restart, static world => !world.Machines[0].IsAlive);
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_machine_without_power_is_unreachable() => AssertNeeds(
         FaultPatterns.Downtime, Disturbances.PowerCut, static world => IsBlocked(world, "b", "a"));
 
@@ -40,6 +41,7 @@ public sealed class FaultPatternTests
         FaultPatterns.TestLinks, Disturbances.HalfOpen, static world => IsBlocked(world, "test", "a"));
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void All_faults_end_with_the_disturbance()
     {
         var allKinds = Enum.GetValues<Disturbances>().Aggregate(static (all, kind) => all | kind);
@@ -81,6 +83,7 @@ public sealed class FaultPatternTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Restarts_by_policy_are_counted()
     {
         var result = Search(static async world =>

@@ -17,6 +17,7 @@ public sealed class HangTests
 
     [Theory]
     [MemberData(nameof(Kinds))]
+    [Trait("Category", "Slow")]
     public void A_hanging_step_fails_with_its_seed_and_location(string kind)
     {
         var released = new ManualResetEventSlim();
@@ -91,6 +92,7 @@ public sealed class HangTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_step_that_hangs_during_shrinking_does_not_replace_the_failure()
     {
         var released = new TaskCompletionSource();

@@ -8,6 +8,7 @@ namespace Vigil.Tests.Sim.Workers;
 public sealed class HangTests
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_hanging_step_is_reported_with_its_execution_and_task()
     {
         string[] results = [];
