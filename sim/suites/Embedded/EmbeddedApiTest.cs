@@ -1,4 +1,5 @@
 using System.Text;
+using Microsoft.Extensions.Logging.Abstractions;
 using Vigil.Core;
 using Vigil.Embedded;
 using Vigil.Sim.Harness;
@@ -46,6 +47,11 @@ internal sealed class EmbeddedApiTest(SimWorld world, WorkloadRandom random, Emb
 
     private async Task UseAsync(VigilStore store, EmbeddedApp app)
     {
+        if (random.Chance("telemetry", 50))
+        {
+            store.EnableTelemetry(NullLoggerFactory.Instance);
+        }
+
         Func<VigilStore, string, string, Task>[] actions =
             [PutAsync, PutAsync, SwapAsync, DeleteAsync, LeaseAsync, HoldAsync];
         foreach (var _ in world.Repeat("call", 1 + random.Below("calls", 8)))

@@ -12,6 +12,8 @@ namespace Vigil.Sim.Suites;
 /// <summary>A generated program has the same results and exceptions on an embedded store and on a server.</summary>
 internal sealed class RemoteStoreTest
 {
+    private const int LargeBytes = 900_000;
+
     private readonly SimWorld _world;
     private readonly WorkloadRandom _random;
     private readonly SchemaRandom _schema;
@@ -69,7 +71,7 @@ internal sealed class RemoteStoreTest
         [
             PutAsync, PutAsync, PutAsync, TxnAsync, TxnAsync, DeleteAsync, ReadAsync, ReadAsync, ReadHistoryAsync,
             WatchAsync, LeaseAsync, CompactAsync, ScanDuringWritesAsync, ReadHistoryDuringWritesAsync, WatchEventsAsync,
-            SwapWithClientAsync,
+            SwapWithClientAsync, HoldLeaseAsync,
         ];
         foreach (var _ in _world.Repeat("call", _random.OneOf("calls", [10, 40])))
         {
@@ -114,7 +116,14 @@ internal sealed class RemoteStoreTest
     {
         var range = KeyRange.Prefix("scanned/");
         var count = 1 + _random.Below("keys", 30);
-        PutOp[] puts = [.. Enumerable.Range(0, count).Select(static n => new PutOp($"scanned/{n}", ""))];
+
+        // A large value at either end makes the pages small, so that a scan of etcd splits its range.
+        var large = _random.OneOf("large value", [-1, -1, 0, 9]);
+        PutOp[] puts =
+        [
+            .. Enumerable.Range(0, count)
+                .Select(n => new PutOp($"scanned/{n}", new string('v', n == large ? LargeBytes : 0))),
+        ];
         await CompareAsync($"{puts.Length} puts", store => store.TxnAsync(new TxnOp([], puts, [])));
         var read = new RangeOp(range)
         {
@@ -246,6 +255,26 @@ internal sealed class RemoteStoreTest
             Compacted = await store.CompactAsync(store.CurrentRevision),
         };
     });
+
+    /// <summary>A held lease outlives its time to live, and ends when it is disposed or revoked.</summary>
+    private async Task HoldLeaseAsync()
+    {
+        var timeToLive = TimeSpan.FromSeconds(5);
+        var isRevoked = _random.Chance("revokes", 50);
+        var expected = await CompareAsync("a held lease", store => HoldAsync(store, store.HoldLeaseAsync(timeToLive)));
+        var actual = await DescribeAsync(() => HoldAsync(_remote, _client.HoldLeaseAsync(timeToLive)));
+        Expect("a lease that VigilClient holds", expected, actual);
+
+        async Task<bool[]> HoldAsync(VigilStore store, Task<LeaseHandle> holding)
+        {
+            await using var lease = await holding;
+            await _world.Delay(2 * timeToLive);
+            var wasKept = !lease.IsLost && await store.GetLeaseAsync(lease.Id) is not null;
+            await (isRevoked ? store.RevokeLeaseAsync(lease.Id) : lease.DisposeAsync().AsTask());
+            await _world.Delay(timeToLive / 2);
+            return [wasKept, lease.IsLost, lease.LossCause is null, await store.GetLeaseAsync(lease.Id) is null];
+        }
+    }
 
     private async Task CompactAsync()
     {

@@ -13,6 +13,9 @@ internal sealed class QueueScenario(SimWorld world, VigilCluster cluster) : IRec
 {
     private const string Name = "r/queue";
 
+    /// <summary>The number of keys that a consumer lists first. A longer queue is read in another way.</summary>
+    private const int FirstListKeys = 16;
+
     private readonly SortedSet<string> _sent = new(StringComparer.Ordinal);
 
     /// <summary>The revision at which each item was added.</summary>
@@ -34,6 +37,10 @@ internal sealed class QueueScenario(SimWorld world, VigilCluster cluster) : IRec
         if (cluster.IsCalm)
         {
             await worker.RepeatAsync(times: 1, session => AddWhileWaitingAsync(worker, session));
+            if (worker.Number == 1 && world.Choose("has a backlog", 4) == 3)
+            {
+                await worker.RepeatAsync(times: 1, session => DrainBacklogAsync(worker, session));
+            }
         }
 
         await worker.RepeatAsync(
@@ -82,6 +89,56 @@ internal sealed class QueueScenario(SimWorld world, VigilCluster cluster) : IRec
         await world.Delay(TimeSpan.FromMilliseconds(world.Choose("arrives after", 4)));
         await queue.EnqueueAsync("item"u8.ToArray(), CancellationToken.None);
         await waiting;
+    }
+
+    /// <summary>
+    /// Consumers that share one object take each item of a long queue once. A single consumer takes them in order.
+    /// </summary>
+    private async Task DrainBacklogAsync(RecipeWorker worker, Session session)
+    {
+        var queue = new DistributedQueue(session, worker.Shared("r/backlog"));
+        List<long> added = [], taken = [];
+        for (var count = FirstListKeys + 2 + world.Choose("backlog", 8); count > 0; count--)
+        {
+            added.Add(await queue.EnqueueAsync("item"u8.ToArray(), CancellationToken.None));
+        }
+
+        await AbandonNextAsync(queue);
+        var consumers = new[] { 1, 3, FirstListKeys + 1 }[world.Choose("consumers of the backlog", 3)];
+        await Task.WhenAll(Enumerable.Range(0, consumers).Select(async consumer =>
+        {
+            for (var item = consumer; item < added.Count; item += consumers)
+            {
+                await queue.ProcessNextAsync(TakeItemAsync, CancellationToken.None);
+            }
+        }));
+        if (!added.SequenceEqual(consumers == 1 ? taken : taken.Order()))
+        {
+            world.Fail(
+                added.SequenceEqual(taken.Order()) ? "FirstInFirstOut" : "ExactlyOnce",
+                $"The items of revisions {string.Join(", ", added)} were taken as {string.Join(", ", taken)}.");
+        }
+
+        Task TakeItemAsync(QueueItem item, CancellationToken cancellationToken)
+        {
+            taken.Add(item.Revision);
+            return world.Delay(TimeSpan.FromMilliseconds(500 * world.Choose("works", 3)));
+        }
+    }
+
+    /// <summary>Cancels a consumer during its work. The item must keep its place.</summary>
+    private async Task AbandonNextAsync(DistributedQueue queue)
+    {
+        using var abandoned = new CancellationTokenSource();
+        var processing = queue.ProcessNextAsync(
+            (_, token) =>
+            {
+                abandoned.Cancel();
+                return Task.FromCanceled(token);
+            },
+            abandoned.Token);
+        await Task.WhenAny(processing);
+        world.Check(processing.IsCanceled, $"The call of a canceled consumer is {processing.Status}.");
     }
 
     private async Task AddAsync(RecipeWorker worker, Session session)
