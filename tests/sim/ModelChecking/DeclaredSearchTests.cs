@@ -55,12 +55,20 @@ public sealed class DeclaredSearchTests
         Assert.Equal(holds, search.Run().IsComplete);
     }
 
+    /// <summary>The thread pool unlinks the wait before or after its state is hashed.</summary>
     [Fact]
-    public void A_canceled_wait_for_a_channel_stays_in_the_search() => StateSearch.Of(world => new Reader(world))
-        .Action("write", reader => reader.Write()).AtMost(2)
-        .Action("cancel", reader => reader.Cancel()).AtMost(1)
-        .Sometimes("canceled", reader => reader.WasCanceled)
-        .Check();
+    public void A_canceled_wait_for_a_channel_has_the_same_states_in_each_search()
+    {
+        var search = StateSearch.Of(world => new Reader(world))
+            .Action("write", reader => reader.Write()).AtMost(2)
+            .Action("cancel", reader => reader.Cancel()).AtMost(1)
+            .Sometimes("canceled", reader => reader.WasCanceled);
+
+        var results = Enumerable.Range(0, 100).Select(_ => search.Run()).ToList();
+
+        Assert.All(results, result => Assert.Equal((true, null), (result.IsComplete, result.Incomplete)));
+        Assert.Single(results.DistinctBy(result => result.States));
+    }
 
     [Fact]
     public void Each_limit_gives_a_partial_result_with_its_depth()

@@ -17,6 +17,7 @@ internal static class RuntimeRules
     private static readonly FieldInfo NodeId = FieldOf(NodeType, "Id");
     private static readonly FieldInfo RegisteredId = FieldOf(typeof(CancellationTokenRegistration), "_id");
     private static readonly FieldInfo RegisteredNode = FieldOf(typeof(CancellationTokenRegistration), "_node");
+    private static readonly FieldInfo CallHasEnded = FieldOf(ChannelType("AsyncOperation"), "_completionReserved");
 
     /// <summary>The channels, with the fields that hold their lists of waiting calls.</summary>
     private static readonly (Type? Type, string[] Lists)[] Channels =
@@ -111,7 +112,7 @@ internal static class RuntimeRules
                     }
                 }
 
-                hasher.AddObject(calls.Where(static call => Read(call, "IsCompleted") is false).ToArray());
+                hasher.AddObject(calls.Where(static call => CallHasEnded.GetValue(call) is false).ToArray());
             }
         };
     }
