@@ -85,7 +85,7 @@ internal static class KnownAttributes
             TUnit, Role.None, "Category", "Property", "DisplayName", "NotInParallel", "ParallelGroup",
             "ParallelLimiter", "Repeat", "InheritsTests", "Matrix", "MatrixRange", "MatrixExclusion"),
         .. Of("Vigil.Simulation.MSTest.", Role.Test, "Simulated"),
-        .. Of("Vigil.Simulation.TUnit.", Role.None, "Simulated"),
+        .. Of("Vigil.Simulation.TUnit.", Role.None, "Simulated", "AssemblyMark"),
     ]);
 
     /// <summary>The role of an attribute.</summary>

@@ -1,0 +1,1 @@
+[assembly: global::Vigil.Simulation.TUnit.AssemblyMark]
