@@ -32,6 +32,27 @@ public sealed class OwnStaticsTests
         },
         executions: 5);
 
+    /// <summary>One real thread runs the steps of all machines.</summary>
+    [Fact]
+    public Task Each_start_has_its_own_thread_static_fields() => OnMachines.CheckAsync(
+        static async world =>
+        {
+            var machines = Array.ConvertAll(["a", "b"], name => world.Start(name, async process =>
+            {
+                for (var visit = 0; visit < 5; visit++)
+                {
+                    Assert.Same(process, Counter.Visitor ??= process);
+                    await Task.Delay(100);
+                }
+            }));
+            await Task.Delay(200);
+            machines[0].Restart();
+            await Task.Delay(1000);
+
+            Assert.Null(Counter.Visitor);
+        },
+        executions: 5);
+
     [Fact]
     [Trait("Category", "Long")]
     public async Task A_test_that_reads_the_field_of_a_machine_gets_advice() => Assert.Contains(
@@ -59,6 +80,12 @@ file static class Shop
 #pragma warning restore CA2211
 
     public static List<string> Orders { get; } = [];
+}
+
+file static class Counter
+{
+    [field: ThreadStatic]
+    public static MachineProcess? Visitor { get; set; }
 }
 
 file static class Shelf<T>

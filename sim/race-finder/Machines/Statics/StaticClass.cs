@@ -19,15 +19,19 @@ internal sealed class StaticClass
     {
         Type = type;
         Module = type.Assembly.GetType(StaticsWriter.ModuleClass);
-        _fields = Module is null ? [] : Array.FindAll(
-            type.GetFields(Declared),
-            static field => !field.IsLiteral && !field.Attributes.HasFlag(FieldAttributes.HasFieldRVA)
-                && !field.IsDefined(typeof(ThreadStaticAttribute), inherit: false));
+        var byThread = (Module is null ? [] : type.GetFields(Declared))
+            .Where(static field => !field.IsLiteral && !field.Attributes.HasFlag(FieldAttributes.HasFieldRVA))
+            .ToLookup(static field => field.IsDefined(typeof(ThreadStaticAttribute), inherit: false));
+        _fields = [.. byThread[false]];
+        ThreadFields = [.. byThread[true]];
         _initialize = type.GetMethod(StaticsWriter.Initializer, Declared)?.CreateDelegate<Action>();
     }
 
     /// <summary>The class.</summary>
     public Type Type { get; }
+
+    /// <summary>The fields that <see cref="ThreadStaticFields"/> exchanges.</summary>
+    public FieldInfo[] ThreadFields { get; }
 
     /// <summary>The class that stands for the module's initializer; null if the assembly was not rewritten.</summary>
     public Type? Module { get; }

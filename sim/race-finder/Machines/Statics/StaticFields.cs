@@ -47,6 +47,11 @@ internal static class StaticFields
             return;
         }
 
+        if (used.ThreadFields.Length > 0)
+        {
+            ThreadStaticFields.Load(used, Current);
+        }
+
         if (takesAddress && !used.IsAddressed)
         {
             used.IsAddressed = true;

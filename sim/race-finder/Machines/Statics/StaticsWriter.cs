@@ -58,8 +58,8 @@ internal sealed class StaticsWriter
         && !type.Name.StartsWith("<>") && !type.Name.StartsWith("<PrivateImplementationDetails>")
         && type.BaseType?.Name != "EventSource";
 
-    private static bool IsExchanged(FieldDef field) => field is { IsStatic: true, IsLiteral: false, HasFieldRVA: false }
-        && !field.CustomAttributes.IsDefined(typeof(ThreadStaticAttribute).FullName);
+    private static bool IsExchanged(FieldDef field) =>
+        field is { IsStatic: true, IsLiteral: false, HasFieldRVA: false };
 
     /// <summary>A class as its own code refers to it.</summary>
     private static ITypeDefOrRef SelfOf(TypeDef type) => !type.HasGenericParameters ? type : new TypeSpecUser(
