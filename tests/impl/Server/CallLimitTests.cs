@@ -214,8 +214,10 @@ public sealed class CallLimitTests : IAsyncLifetime
 
         static async Task RenewAsync(AsyncDuplexStreamingCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> stream)
         {
-            await stream.RequestStream.WriteAsync(new() { ID = 1 });
+            // A write that overlaps the rejection can fail without the server's status. The read has that status.
+            var writing = stream.RequestStream.WriteAsync(new() { ID = 1 });
             Assert.True(await stream.ResponseStream.MoveNext());
+            await writing;
         }
     }
 
