@@ -8,5 +8,5 @@ internal sealed record DeleteRangeRequest(KeyRange Range) : KvRequest
     public bool PrevKv { get; init; }
 
     /// <summary>A readable form for reports.</summary>
-    public override string ToString() => $"delete {Range}";
+    public override string ToString() => RequestText.Of($"delete {Range}", PrevKv ? "previous pairs" : null);
 }

@@ -20,5 +20,10 @@ internal sealed record PutRequest(Blob Key, Blob Value) : KvRequest
     public bool IgnoreLease { get; init; }
 
     /// <summary>A readable form for reports.</summary>
-    public override string ToString() => IgnoreValue ? $"put {Key} (same value)" : $"put {Key}={Value.ToBrief()}";
+    public override string ToString() => RequestText.Of(
+        IgnoreValue && Value.IsEmpty ? $"put {Key}" : $"put {Key}={Value.ToBrief()}",
+        IgnoreValue ? "same value" : null,
+        IgnoreLease ? "same lease" : null,
+        Lease != 0 ? $"lease {Lease}" : null,
+        PrevKv ? "previous pair" : null);
 }

@@ -75,5 +75,16 @@ internal sealed record RangeRequest(KeyRange Range) : KvRequest
     public bool Serializable { get; init; }
 
     /// <summary>A readable form for reports.</summary>
-    public override string ToString() => Revision > 0 ? $"get {Range} at {Revision}" : $"get {Range}";
+    public override string ToString() => RequestText.Of(
+        Revision > 0 ? $"get {Range} at {Revision}" : $"get {Range}",
+        Limit != 0 ? $"limit {Limit}" : null,
+        CountOnly ? "count only" : null,
+        KeysOnly ? "keys only" : null,
+        SortTarget != SortTarget.Key ? $"sort by {SortTarget}" : null,
+        SortOrder != SortOrder.None ? $"order {SortOrder}" : null,
+        MinModRevision != 0 ? $"mod >= {MinModRevision}" : null,
+        MaxModRevision != 0 ? $"mod <= {MaxModRevision}" : null,
+        MinCreateRevision != 0 ? $"create >= {MinCreateRevision}" : null,
+        MaxCreateRevision != 0 ? $"create <= {MaxCreateRevision}" : null,
+        Serializable ? "serializable" : null);
 }

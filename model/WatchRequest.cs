@@ -59,6 +59,12 @@ internal sealed record WatchRequest(KeyRange Range)
     public WatchEvent EventOf(Change change) => new(change.Type, change.Kv, PrevKv ? change.PrevKv : null);
 
     /// <summary>A readable form for reports.</summary>
-    public override string ToString() =>
-        StartRevision == 0 ? $"watch {Range} from now" : $"watch {Range} from {StartRevision}";
+    public override string ToString() => RequestText.Of(
+        StartRevision == 0 ? $"watch {Range} from now" : $"watch {Range} from {StartRevision}",
+        NoPut ? "no puts" : null,
+        NoDelete ? "no deletes" : null,
+        PrevKv ? "previous pairs" : null,
+        SnapshotFirst ? "snapshot first" : null,
+        FromLastRevision ? "from the last revision" : null,
+        Resync ? "resync" : null);
 }

@@ -20,6 +20,25 @@ public sealed class ModelRangeTests
     }
 
     [Fact]
+    public void The_text_of_a_request_has_each_option_that_changes_its_response()
+    {
+        var (key, range) = (B("a"), KeyRange.Prefix(B("a")));
+        object[] requests = [new RangeRequest(range), new PutRequest(key, key), new DeleteRangeRequest(range)];
+
+        Assert.All(requests, request => Assert.All(
+            request.GetType().GetProperties().Where(property => property.PropertyType is { IsPrimitive: true }
+                or { IsEnum: true } && property.CanWrite),
+            option =>
+            {
+                var before = $"{request}";
+                var type = option.PropertyType;
+                option.SetValue(request, type.IsEnum ? Enum.ToObject(type, 1) : Convert.ChangeType(1, type, null));
+                Assert.NotEqual(before, $"{request}");
+            }));
+        Assert.Equal("watch [a, b) from now (no puts)", $"{new WatchRequest(range) { NoPut = true }}");
+    }
+
+    [Fact]
     public void The_end_of_a_prefix_increments_its_last_byte_below_0xff()
     {
         Assert.Equal(new KeyRange(B("ab"), B("ac")), KeyRange.Prefix(B("ab")));
