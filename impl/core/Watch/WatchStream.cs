@@ -151,20 +151,6 @@ public sealed class WatchStream : IDisposable
     }
 
     /// <summary>
-    /// The number of pending responses, not counting one creation and one progress response for each watcher.
-    /// </summary>
-    internal int UnreadCount
-    {
-        get
-        {
-            using (_lock.Enter())
-            {
-                return Answers.Unread;
-            }
-        }
-    }
-
-    /// <summary>
     /// The store's revision, now or when the stream was closed, if the reader had read everything by then; otherwise 0.
     /// </summary>
     internal long IdleRevision

@@ -16,7 +16,7 @@ public sealed class WatchStreamTests
         .Operation(watched => watched.Stream.RequestProgress())
         .Operation(watched => watched.Stream.NotifyProgress())
         .Operation(watched => watched.Stream.Refuse("rejected"))
-        .Operation(watched => watched.Stream.UnreadCount)
+        .Operation(watched => watched.Stream.IsOverrun(1))
         .Operation(watched => watched.Stream.IdleRevision)
         .Operation(watched => watched.TryRead())
         .Finally(watched => watched.WriteAndReadAll());
