@@ -69,7 +69,7 @@ internal sealed class MvccStore
     public void Replace(Keyspace keyspace)
     {
         Keyspace = keyspace;
-        Ranges = new RangeReader(keyspace, Counts);
+        Ranges = new RangeReader(keyspace, Counts, _options.Scale);
         Writes = new TxnExecutor(keyspace, Ranges, Counts, _options.TxnOpsMax);
         History = new HistoryReader(keyspace, Counts, _options.Scale, _options.RevisionBytesMax);
         Compactor = new HistoryCompactor(keyspace, _options.Scale);

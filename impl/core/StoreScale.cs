@@ -21,11 +21,13 @@ internal sealed record StoreScale
         PackedVersions = 2,
         WatcherTable = 1,
         CollectedAtOnce = 1,
+        CountedPages = 2,
         SampledChanges = 1,
         ScrubbedAtOnce = 8,
         LeasesAtOnce = 1,
         SegmentBytes = 2000,
         ChunkBytes = 64,
+        IndexStepBytes = 60,
         GarbageBytes = 1,
         MovedAtOnce = 1,
         MergedBytes = 1,
@@ -59,6 +61,9 @@ internal sealed record StoreScale
     /// <summary>The keys that a range or a snapshot visits before it releases the lock. At least 1.</summary>
     public int CollectedAtOnce { get; init; } = 1024;
 
+    /// <summary>The number of paged reads whose counts are remembered. At least 1.</summary>
+    public int CountedPages { get; init; } = 256;
+
     /// <summary>The changes that decide whether a lagging watcher reads the log or the key index. At least 1.</summary>
     public int SampledChanges { get; init; } = 32;
 
@@ -74,8 +79,14 @@ internal sealed record StoreScale
     /// <summary>The size at which a segment of values is sealed, in bytes. At least 1.</summary>
     public int SegmentBytes { get; init; } = 32 << 20;
 
-    /// <summary>The bytes by which a segment grows in memory; below the size of large objects. At least 1.</summary>
+    /// <summary>
+    /// The bytes by which a segment grows in memory, and of a part of a snapshot's head. It is below the size of large
+    /// objects, and at least 1.
+    /// </summary>
     public int ChunkBytes { get; init; } = 32 << 10;
+
+    /// <summary>The bytes of an index that are read at a time; below the size of large objects. At least 1.</summary>
+    public int IndexStepBytes { get; init; } = 64 << 10;
 
     /// <summary>The bytes of garbage below which a segment is not worth compacting. At least 1.</summary>
     public int GarbageBytes { get; init; } = 1 << 20;

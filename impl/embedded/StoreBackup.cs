@@ -37,7 +37,7 @@ internal static class StoreBackup
             var scale = member.Store.Scale;
             var segmentBytes = (int)Math.Min(scale.SegmentBytes, member.Memory.Plan.BacklogBytes);
             var (import, reader) = (new SnapshotImport(scale with { SegmentBytes = segmentBytes }), new ValueReader());
-            foreach (var entry in source.Segments.SelectMany(static segment => segment.ReadIndex()))
+            foreach (var entry in source.Segments.SelectMany(static one => one.ReadIndex(StoreScale.Default)))
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 import.Add(new Event(reader.Read(entry), prevKv: null, entry.Version.Sub));

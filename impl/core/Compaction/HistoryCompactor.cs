@@ -112,7 +112,7 @@ internal sealed class HistoryCompactor(Keyspace keyspace, StoreScale scale)
             }
         }
 
-        _moving ??= keyspace.Segments.FindWastefulInMemory()?.OpenIndex();
+        _moving ??= keyspace.Segments.FindWastefulInMemory()?.OpenIndex(scale);
     }
 
     private void ScrubRevisions(int revisionsMax)

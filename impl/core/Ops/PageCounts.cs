@@ -6,9 +6,8 @@ namespace Vigil.Core;
 /// the later changes for each page would take quadratic time. History is immutable, so the count is that of the
 /// previous page without the keys between the two pages. Guarded by the store's lock.
 /// </remarks>
-internal sealed class PageCounts(Keyspace keyspace, OpCounts counts)
+internal sealed class PageCounts(Keyspace keyspace, OpCounts counts, int maxPages)
 {
-    private const int MaxPages = 256;
     private const int MaxKeyBytes = 256 << 10;
 
     /// <summary>The last page of each reader, oldest first.</summary>
@@ -19,7 +18,7 @@ internal sealed class PageCounts(Keyspace keyspace, OpCounts counts)
     public void Add(KeyRange range, long revision, long count)
     {
         var page = new Page(range, revision, count);
-        while (_pages.Count == MaxPages || (_pages.Count > 0 && _keyBytes + page.KeyBytes > MaxKeyBytes))
+        while (_pages.Count == maxPages || (_pages.Count > 0 && _keyBytes + page.KeyBytes > MaxKeyBytes))
         {
             Remove(_pages[0]);
         }

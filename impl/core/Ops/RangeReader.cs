@@ -5,9 +5,9 @@ namespace Vigil.Core;
 
 /// <summary>Reads a range of keys, at the current or an earlier revision.</summary>
 /// <remarks>Guarded by the store's lock.</remarks>
-internal sealed class RangeReader(Keyspace keyspace, OpCounts counts)
+internal sealed class RangeReader(Keyspace keyspace, OpCounts counts, StoreScale scale)
 {
-    private readonly PageCounts _pages = new(keyspace, counts);
+    private readonly PageCounts _pages = new(keyspace, counts, scale.CountedPages);
 
     /// <summary>
     /// Begins to find the versions of a range; <see cref="Collect"/> finds them. Sorting

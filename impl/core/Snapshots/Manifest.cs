@@ -26,14 +26,15 @@ internal sealed record Manifest(SnapshotMetadata Metadata, IReadOnlyList<Segment
         new(table, CountVersions(), seed: (ulong)Segments.Sum(static state => state.Segment.IndexSum));
 
     /// <summary>Reads the index of each segment. A key is valid until the next one is read.</summary>
-    public IEnumerable<ValueSegment.IndexReader> ReadIndexes() => Segments.Select(static state => state.OpenIndex());
+    public IEnumerable<ValueSegment.IndexReader> ReadIndexes(StoreScale scale) =>
+        Segments.Select(state => state.OpenIndex(scale));
 
     /// <summary>Reads the state as a snapshot, whose values are read when it is enumerated.</summary>
     public StoreSnapshot ReadSnapshot()
     {
         var table = new KeyTable(StoreScale.Default, new MemoryTally());
         var loader = CreateLoader(table);
-        foreach (var segment in ReadIndexes())
+        foreach (var segment in ReadIndexes(StoreScale.Default))
         {
             while (segment.TryRead(out var entry))
             {

@@ -33,18 +33,18 @@ internal static class StoreLoader
             keyspace.Segments.Add(state.Segment);
         }
 
-        var lastRevision = manifest.Segments.Count > 0 ? LoadVersions(manifest, keyspace) : 0;
+        var lastRevision = manifest.Segments.Count > 0 ? LoadVersions(manifest, keyspace, scale) : 0;
         AppendRevisions(keyspace, lastRevision);
         return keyspace;
     }
 
     /// <summary>Fills the key index, stages the changes of each revision, and returns the last revision.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private static long LoadVersions(Manifest manifest, Keyspace keyspace)
+    private static long LoadVersions(Manifest manifest, Keyspace keyspace, StoreScale scale)
     {
         var loader = manifest.CreateLoader(keyspace.Keys.Table);
         var (lastRevision, maxRevisions) = (0L, (long)manifest.CountVersions() + keyspace.Timeline.Epochs.Length);
-        foreach (var segment in manifest.ReadIndexes())
+        foreach (var segment in manifest.ReadIndexes(scale))
         {
             while (segment.TryRead(out var entry))
             {

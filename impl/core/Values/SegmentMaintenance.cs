@@ -114,7 +114,7 @@ internal sealed class SegmentMaintenance(
                 yield break;
             }
 
-            using var entries = segment.ReadIndex().GetEnumerator();
+            using var entries = segment.ReadIndex(scale).GetEnumerator();
             for (var hasMore = true; hasMore;)
             {
                 (var batch, var bytes, hasMore) = ReadBatch(entries, reader);

@@ -9,19 +9,17 @@ namespace Vigil.Core;
 /// <param name="DeadBytes">The bytes of those versions.</param>
 internal sealed record SegmentState(ValueSegment Segment, BitArray Dead, long DeadBytes)
 {
-    /// <summary>The bytes of an index that are in memory at a time; below the size of large objects.</summary>
-    private const int StepBytes = 64 << 10;
-
     /// <summary>The bytes that compacting the segment adds to the next flush.</summary>
     public long RewrittenBytes => Segment.IsInMemory ? 0 : Segment.Bytes - DeadBytes;
 
     /// <summary>Opens a reader of the versions that were needed. A key is valid until the next one is read.</summary>
-    public ValueSegment.IndexReader OpenIndex() => Segment.OpenIndex(Dead, StepBytes, keepsKeys: false);
+    public ValueSegment.IndexReader OpenIndex(StoreScale scale) =>
+        Segment.OpenIndex(Dead, scale.IndexStepBytes, keepsKeys: false);
 
     /// <summary>Reads the versions that were needed.</summary>
-    public IEnumerable<IndexEntry> ReadIndex()
+    public IEnumerable<IndexEntry> ReadIndex(StoreScale scale)
     {
-        var index = Segment.OpenIndex(Dead, StepBytes, keepsKeys: true);
+        var index = Segment.OpenIndex(Dead, scale.IndexStepBytes, keepsKeys: true);
         while (index.TryRead(out var entry))
         {
             yield return entry;

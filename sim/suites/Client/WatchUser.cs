@@ -50,7 +50,7 @@ internal sealed class WatchUser(
         {
             do
             {
-                var saved = (await _positions.LoadAsync("user", CancellationToken.None))?.NextRevision;
+                var saved = (await LoadPositionAsync())?.NextRevision;
                 cursor.Begin(saved, servers.History.Revision);
                 var resumed = saved is { } from ? _checker?.ResumeFrom(from) : null;
                 _checker = new LibraryWatchChecker(resumed ?? request, servers.History.Model, startsNow: false);
@@ -110,6 +110,18 @@ internal sealed class WatchUser(
     {
         _canceledAt = process.Clock.GetTimestamp();
         (below("token", 2) == 0 ? _given : _own).Cancel();
+    }
+
+    /// <summary>Most users store a position as text, which must lose nothing.</summary>
+    private async Task<WatchPosition?> LoadPositionAsync()
+    {
+        var position = await _positions.LoadAsync("user", CancellationToken.None);
+        if (position is not null && WatchPosition.Parse($"{position}") != position)
+        {
+            fail($"the text {position} was parsed as another position");
+        }
+
+        return position;
     }
 
     private WatchRequest Draw()

@@ -17,6 +17,8 @@ internal static class OverloadTest
         ("Shortage", ShortageScenarios.WaitForMemoryAsync),
         ("KeptFiles", ShortageScenarios.DefragmentAsync),
         ("Cancellation", CancellationScenario.RunAsync),
+        ("FullIndex", FullMemberScenarios.FillIndexAsync),
+        ("FullStreams", FullMemberScenarios.FillStreamsAsync),
     ];
 
     /// <summary>The scenarios by name.</summary>

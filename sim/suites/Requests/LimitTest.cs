@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
+using Vigil.Replica;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
@@ -59,6 +60,7 @@ internal sealed class LimitTest
             new("comparisons of 30,000 bytes", AnswerBytes / 30_000, "the transaction compares more", CompareAsync),
             new("streams", limits.WatchStreamsMax, tooMany, OpenAsync),
             new("watches of a stream", limits.WatchesPerStreamMax, "watches at most", CreateAsync),
+            new("elements of a request", RequestShape.FewElements, "too many fields and list items", FilterAsync),
 
             // A few more are on their way.
             new("unread answers", limits.UnreadAnswersMax, tooMany, AskAsync) { Step = 10 },
@@ -177,9 +179,17 @@ internal sealed class LimitTest
         }
     }
 
-    private static async Task CreateAsync(AsyncDuplexStreamingCall<WatchRequest, WatchResponse> stream)
+    /// <summary>The creation, its key and its list of filters are three elements, and each filter is one.</summary>
+    private async Task FilterAsync(int elements)
     {
-        await stream.RequestStream.WriteAsync(new() { CreateRequest = new() { Key = Key } });
+        using var stream = _watch.Watch();
+        await CreateAsync(stream, filters: elements - 3);
+    }
+
+    private static async Task CreateAsync(AsyncDuplexStreamingCall<WatchRequest, WatchResponse> stream, int filters = 0)
+    {
+        var noPuts = Enumerable.Repeat(WatchCreateRequest.Types.FilterType.Noput, filters);
+        await stream.RequestStream.WriteAsync(new() { CreateRequest = new() { Key = Key, Filters = { noPuts } } });
         if (await stream.ResponseStream.MoveNext() && stream.ResponseStream.Current is { Canceled: true } refusal)
         {
             throw new RpcException(new Status(StatusCode.Unknown, refusal.CancelReason));

@@ -16,9 +16,6 @@ internal sealed class MemberHeadWriter(MemberState head, Manifest? store, KeptTi
     /// <summary>The size of the length that precedes the head.</summary>
     public const int LengthBytes = 4;
 
-    /// <summary>The size from which a part is complete. Its buffer stays below the size of large objects.</summary>
-    private const int PartBytes = 32 << 10;
-
     private readonly Field[] _fields =
     [
         .. store is null ? [] : new[] { new Field(MemberState.StoreFieldNumber, ManifestFormat.Write(store)) },
@@ -30,7 +27,8 @@ internal sealed class MemberHeadWriter(MemberState head, Manifest? store, KeptTi
         + _fields.Sum(static one => 1L + CodedOutputStream.ComputeLengthSize(one.Length) + one.Length);
 
     /// <summary>Writes the parts. Each part is only valid until the next one is requested.</summary>
-    public IEnumerable<ReadOnlyMemory<byte>> Write()
+    /// <param name="partBytes">The size from which a part is complete.</param>
+    public IEnumerable<ReadOnlyMemory<byte>> Write(int partBytes)
     {
         var buffer = new ArrayBufferWriter<byte>();
         BinaryPrimitives.WriteInt32LittleEndian(buffer.GetSpan(LengthBytes), checked((int)(Length - LengthBytes)));
@@ -44,7 +42,7 @@ internal sealed class MemberHeadWriter(MemberState head, Manifest? store, KeptTi
             WriteVarint(buffer, (uint)one.Length);
             foreach (var message in one.Messages)
             {
-                if (buffer.WrittenCount >= PartBytes)
+                if (buffer.WrittenCount >= partBytes)
                 {
                     yield return buffer.WrittenMemory;
                     buffer.ResetWrittenCount();

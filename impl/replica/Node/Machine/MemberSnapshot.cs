@@ -24,6 +24,9 @@ internal sealed class MemberSnapshot(MemberState head, Manifest store, KeptTimes
     /// <summary>The times of the leases; null if there are none.</summary>
     public KeptTimes? Times => times;
 
+    /// <summary>The sizes of the parts in which it is written.</summary>
+    public StoreScale Scale { get; init; } = StoreScale.Default;
+
     /// <summary>
     /// The content of <see cref="Store"/>, if it was already built for the store that it replaces; otherwise null.
     /// </summary>
@@ -36,14 +39,15 @@ internal sealed class MemberSnapshot(MemberState head, Manifest store, KeptTimes
     public IEnumerable<ReadOnlyMemory<byte>> Write()
     {
         Invariant.Holds(!store.Unflushed.Any(), "A manifest was saved before its segments.");
-        return new MemberHeadWriter(head, store, times).Write();
+        return new MemberHeadWriter(head, store, times).Write(Scale.ChunkBytes);
     }
 
     /// <summary>Serializes the state for another member. Values are read as the parts are requested.</summary>
     public (long Length, IEnumerable<ReadOnlyMemory<byte>> Parts) Export()
     {
         var (first, snapshot) = (new MemberHeadWriter(head, store: null, times), store.ReadSnapshot());
-        return (first.Length + SnapshotFormat.SizeOf(snapshot), first.Write().Concat(SnapshotFormat.Write(snapshot)));
+        var parts = first.Write(Scale.ChunkBytes).Concat(SnapshotFormat.Write(snapshot));
+        return (first.Length + SnapshotFormat.SizeOf(snapshot), parts);
     }
 
     /// <summary>The state in a snapshot that this application has created or read.</summary>

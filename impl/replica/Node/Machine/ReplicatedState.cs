@@ -230,7 +230,7 @@ internal sealed class ReplicatedState(
         head.Alarms.Add(alarms.List(AlarmType.None));
         head.AutomaticAlarms.Add(alarms.ListAutomatic());
         (head.IsCopy, head.EpochTerm, head.IsRestored) = (Verification.IsCopy, _epochTerm, IsRestored);
-        var snapshot = new MemberSnapshot(head, store.Checkpoint(), LeaseCheckpoints.Keep());
+        var snapshot = new MemberSnapshot(head, store.Checkpoint(), LeaseCheckpoints.Keep()) { Scale = store.Scale };
         LeaseMemory.ReportNext(snapshot);
         return snapshot;
     }

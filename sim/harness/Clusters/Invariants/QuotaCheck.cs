@@ -22,6 +22,9 @@ internal sealed class QuotaCheck(
     /// <summary>The rejection that each open request must get; null for none.</summary>
     private readonly Dictionary<object, Api.EtcdError?> _expected = new(ReferenceEqualityComparer.Instance);
 
+    /// <summary>The member's heap. An index that takes an eighth of it can fill it, with its reserves.</summary>
+    public required long HeapBytes { get; init; }
+
     /// <summary>A request reaches its service. A joining member may have held the request since it arrived.</summary>
     public void OnAdmitted(object request)
     {
@@ -51,7 +54,9 @@ internal sealed class QuotaCheck(
         {
             _expected.Remove(request, out var expected);
             var refused = answer is RpcException refusal ? Which(refusal) : null;
-            if (refused != expected && (refused is not null || answer is not RpcException))
+            var isFull = expected is null && refused == Api.EtcdErrors.NoSpace && bytes > 0
+                && store.IndexBytes > HeapBytes / 8;
+            if (refused != expected && !isFull && (refused is not null || answer is not RpcException))
             {
                 fail(
                     Law.QuotaKept,

@@ -367,7 +367,10 @@ internal sealed class MemberHost : ServerHost
         {
             var quota = new QuotaCheck(
                 Name, Identity.MemberId, member.Store, member.Alarms, _plan.Limits.QuotaBytes,
-                () => node.Counted.Applied, _plan.Alarms, _plan.OnBroken);
+                () => node.Counted.Applied, _plan.Alarms, _plan.OnBroken)
+            {
+                HeapBytes = member.Memory.Plan.HeapBytes,
+            };
             member.Space.OnRoom = quota.OnRoom;
             assembly.Services.Admission.OnAdmitted = quota.OnAdmitted;
             node.AbsentAlarms.OnDisarming = (type, absent) => _plan.Alarms.MayBeDisarmed((type, absent));

@@ -92,7 +92,10 @@ internal sealed class MemoryHost : ServerHost
         _plan.Alarms.Forget();
         var quota = new QuotaCheck(
             Name, Identity.MemberId, Store, member.Alarms, _plan.Limits.QuotaBytes, () => ++_looks, _plan.Alarms,
-            _plan.OnBroken);
+            _plan.OnBroken)
+        {
+            HeapBytes = member.Memory.Plan.HeapBytes,
+        };
         member.Space.OnRoom = quota.OnRoom;
         var answers = new AnswerCheck(Name, member, written: new(), addedAfter: [], _plan.OnBroken);
         var assembly = Assembly;
