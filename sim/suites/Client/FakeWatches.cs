@@ -7,7 +7,7 @@ namespace Vigil.Sim.Suites;
 internal sealed class FakeWatches(
     FakeHistory history, ResponseFaults trouble, Func<string, int, int> below) : Watch.WatchBase
 {
-    /// <summary>The watch ID in responses to progress requests.</summary>
+    /// <summary>The watch ID in responses to progress requests, and to rejected creations.</summary>
     private const long AllWatches = -1;
 
     /// <summary>The member ID that marks the header of a split response.</summary>
@@ -50,6 +50,10 @@ internal sealed class FakeWatches(
                 {
                     asked--;
                     await stream.SendAsync(ResponseOf(AllWatches));
+                }
+                else if (trouble.EndsStream())
+                {
+                    return;
                 }
                 else
                 {
@@ -106,6 +110,14 @@ internal sealed class FakeWatches(
         if (request.CreateRequest is { } create)
         {
             await trouble.InjectAsync(stream.Context, isWatch: true);
+            if (trouble.Cancels() is { } reason)
+            {
+                var rejection = new WatchResponse(ResponseOf(AllWatches)) { Created = true, Canceled = true };
+                rejection.CancelReason = reason;
+                await stream.SendAsync(rejection);
+                return;
+            }
+
             var watcher = new Watcher(stream.NextId++, create)
             {
                 Next = create.StartRevision == 0 ? history.Revision + 1 : create.StartRevision,

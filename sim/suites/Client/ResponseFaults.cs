@@ -52,6 +52,9 @@ internal sealed class ResponseFaults(SimProcess process, Func<string, int, int> 
     /// <summary>Returns the reason for canceling a watch; usually null, for not canceling it.</summary>
     public string? Cancels() => Odds > 0 && below("cancels", 24) == 23 ? Say(Final, 1).Status.Detail : null;
 
+    /// <summary>Whether to end an idle watch stream without an error, as a proxy can.</summary>
+    public bool EndsStream() => Odds > 0 && below("ends", 16) == 15;
+
     /// <summary>Whether to send a watch events that it already has.</summary>
     public bool Repeats() => Odds > 0 && below("repeats", 16) == 15;
 
