@@ -259,7 +259,8 @@ internal sealed class RemoteStoreTest
     /// <summary>A held lease outlives its time to live, and ends when it is disposed or revoked.</summary>
     private async Task HoldLeaseAsync()
     {
-        var timeToLive = TimeSpan.FromSeconds(5);
+        // The weak layer can delay a renewal by more than a second. The checks allow a sixth of this time.
+        var timeToLive = TimeSpan.FromMinutes(1);
         var isRevoked = _random.Chance("revokes", 50);
         var expected = await CompareAsync("a held lease", store => HoldAsync(store, store.HoldLeaseAsync(timeToLive)));
         var actual = await DescribeAsync(() => HoldAsync(_remote, _client.HoldLeaseAsync(timeToLive)));
