@@ -54,8 +54,8 @@ internal sealed class Defragmenter(
         var before = _stage;
         switch (_stage)
         {
-            // The room can't be measured while a snapshot is half written.
-            case Stage.Idle when storage.Space is not null && snapshots.IsSaving:
+            // The room can't be measured while a snapshot is half written, or while unused files take some of it.
+            case Stage.Idle when storage.Space is not null && (snapshots.IsSaving || BeginDeletion()):
                 break;
 
             // A new leader may have replaced entries before the cut with fewer.
@@ -97,6 +97,13 @@ internal sealed class Defragmenter(
         {
             wakeLoop();
         }
+    }
+
+    /// <summary>Starts to delete the unused files, and returns whether any are being deleted.</summary>
+    private bool BeginDeletion()
+    {
+        snapshots.DeleteUnpinned();
+        return storage.Values.IsDeleting;
     }
 
     /// <summary>Takes the waiting requests, and returns whether their round needs a snapshot.</summary>
