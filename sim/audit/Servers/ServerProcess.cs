@@ -37,7 +37,20 @@ internal sealed class ServerProcess : IDisposable
     public int Id => _process.Id;
 
     /// <summary>The exit code; null while the process runs.</summary>
-    public int? ExitCode => _process.HasExited ? _process.ExitCode : null;
+    /// <remarks>The code follows all output, so a receiver of the output must not read it.</remarks>
+    public int? ExitCode
+    {
+        get
+        {
+            if (!_process.HasExited)
+            {
+                return null;
+            }
+
+            _process.WaitForExit();
+            return _process.ExitCode;
+        }
+    }
 
     /// <summary>The CPU time that the process has used.</summary>
     public TimeSpan CpuTime => Refreshed().TotalProcessorTime;
