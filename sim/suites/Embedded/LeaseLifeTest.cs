@@ -28,6 +28,9 @@ internal sealed class LeaseLifeTest(SimWorld world)
         var options = new WorldOptions
         {
             Embedding = Embedding.Durable,
+
+            // Leases end at a tick, and the simulator's usual tick is longer than the lag that is allowed.
+            HasShortTicks = true,
             SnapshotAfterBytes = _random.OneOf("snapshot bytes", [1 << 20, 1, 300]),
         };
         var app = new EmbeddedApp(world.Scheduler, options, (law, message) => world.Fail(law.Name, message));
