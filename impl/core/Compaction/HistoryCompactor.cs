@@ -141,6 +141,7 @@ internal sealed class HistoryCompactor(Keyspace keyspace, StoreScale scale)
         {
             // The last write's changes may reference keys that were removed.
             keyspace.ForgetChanges();
+            keyspace.Segments.CombineWaste();
 
             // A tombstone at the compacted revision is kept for watchers from there; the next compaction visits it
             // again.

@@ -60,6 +60,9 @@ internal sealed class ValueSegment
     /// <summary>Whether it must be compacted, however little of it is garbage.</summary>
     public bool IsMarked { get; set; }
 
+    /// <summary>Whether its garbage is worth compacting only together with the garbage of other segments.</summary>
+    public bool SharesWaste { get; set; }
+
     /// <summary>Whether the segment is sealed, and none of its versions is needed. Any thread may read it.</summary>
     public bool IsDead => _isDead;
 

@@ -40,6 +40,23 @@ internal sealed class ValueSegments(StoreScale scale)
     /// <summary>Marks the segments that are wasteful now.</summary>
     public void MarkWasteful() => _wasteful.ForEach(static segment => segment.IsMarked = true);
 
+    /// <summary>Makes the segments in memory wasteful that have enough garbage only together.</summary>
+    /// <remarks>Each backup seals a segment, however small it is. Unlike small files, these are never merged.</remarks>
+    public void CombineWaste()
+    {
+        var sparse = _all.FindAll(segment => segment.IsInMemory && IsSparse(segment) && !IsWasteful(segment));
+        if (sparse.Sum(static segment => segment.DeadBytes) < scale.GarbageBytes)
+        {
+            return;
+        }
+
+        foreach (var segment in sparse)
+        {
+            segment.SharesWaste = true;
+            Review(segment, wasWasteful: false);
+        }
+    }
+
     /// <summary>The bytes of the segments in memory, and of those in files.</summary>
     public (long InMemory, long InFiles) CountBytes() => (
         _all.Sum(static segment => segment.IsInMemory ? segment.Bytes : 0),
@@ -114,8 +131,10 @@ internal sealed class ValueSegments(StoreScale scale)
     private static ValueSegment? MostWasteful(IEnumerable<ValueSegment> segments) =>
         segments.MaxBy(static segment => (double)segment.DeadBytes / segment.Bytes);
 
+    private static bool IsSparse(ValueSegment segment) => 3 * segment.DeadBytes >= segment.Bytes;
+
     private bool IsWasteful(ValueSegment segment) =>
-        segment.IsMarked || (segment.DeadBytes >= scale.GarbageBytes && 3 * segment.DeadBytes >= segment.Bytes);
+        segment.IsMarked || segment.SharesWaste || (segment.DeadBytes >= scale.GarbageBytes && IsSparse(segment));
 
     private void Review(ValueSegment segment, bool wasWasteful)
     {

@@ -32,6 +32,26 @@ public sealed class ManifestTests
     }
 
     [Fact]
+    public void Each_backup_of_a_store_in_memory_leaves_no_garbage_behind()
+    {
+        var store = new WatchableStore();
+        var value = Bytes.Wrap(new byte[store.Scale.GarbageBytes / 2]);
+        for (var backup = 0; backup < 50; backup++)
+        {
+            // Every segment keeps a key, and has too little garbage to be worth compacting alone.
+            store.Put(new PutOp($"kept {backup}", ""));
+            store.Put(new PutOp("again", value));
+            store.Checkpoint();
+            Assert.True(store.Compact(store.CurrentRevision).IsOk);
+            while (store.Scrub(100))
+            {
+            }
+        }
+
+        Assert.InRange(store.Segments.CountBytes().InMemory, value.Length, 2 * store.Scale.GarbageBytes);
+    }
+
+    [Fact]
     public void Writes_alone_free_the_segments_of_a_store_in_memory()
     {
         var store = new WatchableStore();
