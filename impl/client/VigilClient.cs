@@ -195,7 +195,8 @@ public sealed partial class VigilClient : IAsyncDisposable, IDisposable
         _backoff.WaitAfterConflictAsync(conflicts, begin, cancellationToken);
 
     /// <summary>
-    /// Stops shared watches and closes the connections that the client owns. Pending requests and watches fail.
+    /// Stops shared watches and closes the connections that the client owns. Pending requests and watches on
+    /// those connections fail.
     /// </summary>
     public ValueTask DisposeAsync()
     {

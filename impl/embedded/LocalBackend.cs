@@ -119,7 +119,12 @@ internal sealed class LocalBackend(StoreEngine engine) : IStoreBackend
             cancellationToken);
 
     public IAsyncEnumerable<TimeSpan> KeepLeaseAliveAsync(long leaseId, CancellationToken cancellationToken) =>
-        LeaseTerm.KeepAsync(LeaseIssuer, leaseId, static loss => new IOException(loss.Message, loss), cancellationToken)
+        LeaseTerm.KeepAsync(
+                LeaseIssuer,
+                leaseId,
+                firstTimeout: Timeout.InfiniteTimeSpan,
+                static loss => new IOException(loss.Message, loss),
+                cancellationToken)
             .Select(static renewal => TimeSpan.FromSeconds(renewal.TTL));
 
     public ValueTask DisposeAsync() => engine.DisposeAsync();

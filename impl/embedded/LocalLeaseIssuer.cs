@@ -9,8 +9,6 @@ internal sealed class LocalLeaseIssuer(LocalBackend backend) : ILeaseIssuer
 {
     public TimeProvider Time => backend.Time;
 
-    public TimeSpan FirstRenewalTimeout => Timeout.InfiniteTimeSpan;
-
     public CancellationToken Closed => backend.Closed;
 
     public Exception ClosedException() => backend.Engine.ClosedException();

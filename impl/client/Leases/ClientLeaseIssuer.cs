@@ -15,8 +15,6 @@ internal sealed record ClientLeaseIssuer(VigilClient Client, LeaseKeeper Keeper,
 
     public TimeProvider Time => Client.Time;
 
-    public TimeSpan FirstRenewalTimeout => Keeper.RoundTimeout;
-
     public Exception ClosedException() => new ObjectDisposedException(nameof(VigilClient));
 
     public async Task<(LeaseKeepAliveResponse Answer, long Since)> RenewAsync(

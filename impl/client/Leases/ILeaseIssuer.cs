@@ -8,9 +8,6 @@ internal interface ILeaseIssuer
     /// <summary>The clock that measures the time to live.</summary>
     TimeProvider Time { get; }
 
-    /// <summary>The limit of a renewal while the time to live is unknown.</summary>
-    TimeSpan FirstRenewalTimeout { get; }
-
     /// <summary>Canceled when the issuer is disposed or has failed.</summary>
     CancellationToken Closed { get; }
 

@@ -20,7 +20,7 @@ internal sealed class LeaseKeeper(
     private int _users;
 
     /// <summary>The time in which each server can use up the time-out of one attempt.</summary>
-    public TimeSpan RoundTimeout => options.RequestTimeout == Timeout.InfiniteTimeSpan
+    private TimeSpan RoundTimeout => options.RequestTimeout == Timeout.InfiniteTimeSpan
         ? Timeout.InfiniteTimeSpan
         : TimeSpan.FromSeconds(Math.Min(options.RequestTimeout.TotalSeconds * endpoints.Count, LeaseTerm.SecondsMax));
 
@@ -128,7 +128,8 @@ internal sealed class LeaseKeeper(
         Enter();
         try
         {
-            await foreach (var renewal in LeaseTerm.KeepAsync(issuer, leaseId, ToUnavailable, cancellationToken))
+            var renewals = LeaseTerm.KeepAsync(issuer, leaseId, RoundTimeout, ToUnavailable, cancellationToken);
+            await foreach (var renewal in renewals)
             {
                 yield return renewal;
             }

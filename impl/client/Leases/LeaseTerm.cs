@@ -18,6 +18,7 @@ internal sealed class LeaseTerm
 
     private readonly ILeaseIssuer _issuer;
     private readonly long _id;
+    private readonly TimeSpan _firstTimeout;
 
     /// <summary>
     /// Whether the term is over for good once its time has passed. Otherwise, a late renewal asks the store.
@@ -35,13 +36,14 @@ internal sealed class LeaseTerm
 
     /// <summary>Begins the term of a lease that was requested at the timestamp <paramref name="since"/>.</summary>
     public LeaseTerm(ILeaseIssuer issuer, long id, long seconds, long since)
-        : this(issuer, id)
+        : this(issuer, id, Timeout.InfiniteTimeSpan)
     {
         _isFinal = true;
         Extend(seconds, since);
     }
 
-    private LeaseTerm(ILeaseIssuer issuer, long id) => (_issuer, _id) = (issuer, id);
+    private LeaseTerm(ILeaseIssuer issuer, long id, TimeSpan firstTimeout) =>
+        (_issuer, _id, _firstTimeout) = (issuer, id, firstTimeout);
 
     /// <summary>The time that the last grant or renewal gave; zero if it is unknown or the lease has ended.</summary>
     public TimeSpan TimeToLive
@@ -68,7 +70,7 @@ internal sealed class LeaseTerm
     }
 
     /// <summary>The limit of a renewal that begins without any time left.</summary>
-    private TimeSpan Patience => TimeToLive is { Ticks: > 0 } known ? known : _issuer.FirstRenewalTimeout;
+    private TimeSpan Patience => TimeToLive is { Ticks: > 0 } known ? known : _firstTimeout;
 
     /// <summary>Leaves a second server as much time as the first, but allows each of them a second.</summary>
     private TimeSpan Failover => TimeToLive is { Ticks: > 0 } known
@@ -78,15 +80,17 @@ internal sealed class LeaseTerm
     /// <summary>Renews an existing lease for as long as the caller enumerates, or until the lease has ended.</summary>
     /// <param name="issuer">Renews the lease.</param>
     /// <param name="id">The lease.</param>
+    /// <param name="firstTimeout">The limit of a renewal while the time to live is unknown.</param>
     /// <param name="toFailure">Creates the exception for a lease that was not renewed in time.</param>
     /// <param name="cancellationToken">Ends the renewals.</param>
     public static async IAsyncEnumerable<LeaseKeepAliveResponse> KeepAsync(
         ILeaseIssuer issuer,
         long id,
+        TimeSpan firstTimeout,
         Func<LeaseLostException, Exception> toFailure,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var term = new LeaseTerm(issuer, id);
+        var term = new LeaseTerm(issuer, id, firstTimeout);
         do
         {
             yield return await term.RenewWhenDueAsync(cancellationToken) ?? throw toFailure(term.Expired());

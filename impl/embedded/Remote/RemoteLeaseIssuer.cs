@@ -10,8 +10,6 @@ internal sealed class RemoteLeaseIssuer(RemoteConnection connection) : ILeaseIss
 
     public TimeProvider Time => _client.Time;
 
-    public TimeSpan FirstRenewalTimeout => _client.FirstRenewalTimeout;
-
     public CancellationToken Closed => connection.Closed;
 
     public Exception ClosedException() => new ObjectDisposedException(nameof(VigilStore));

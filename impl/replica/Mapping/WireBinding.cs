@@ -59,7 +59,7 @@ internal static class WireBinding
         where TResponse : class
     {
         var plain = method.RequestMarshaller;
-        var shape = RequestShape.Of(typeof(TRequest));
+        var shape = RequestShape.Of(method);
         var request = Marshallers.Create(plain.ContextualSerializer, Read);
         var response = Marshallers.Create(Write, method.ResponseMarshaller.ContextualDeserializer);
         return new Method<TRequest, TResponse>(method.Type, method.ServiceName, method.Name, request, response);

@@ -77,19 +77,10 @@ internal sealed class Compactor(LocalMember member, ICompactionPolicy policy, Ti
     public static async Task OvertakeScansAsync(LocalMember member, CancellationToken cancellationToken)
     {
         var retained = member.Store.RetainedRevision;
-        if (retained <= member.Store.CompactRevision)
-        {
-            return;
-        }
-
-        try
+        if (retained > member.Store.CompactRevision)
         {
             // The store rejects it only if another compaction has passed the revision.
             await member.WriteAsync<CompactResult>(new CompactCommand(retained), cancellationToken);
-        }
-        catch (RpcException)
-        {
-            // Not committed: the write that needs the room reports the shortage, or that the store has stopped.
         }
     }
 
