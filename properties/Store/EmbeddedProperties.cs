@@ -36,6 +36,15 @@ public sealed class EmbeddedProperties
     public void A_program_has_the_same_results_on_a_server() => SuiteCatalog.Embedded.Check(50, "Remote");
 
     [Fact]
+    public void Telemetry_reports_a_failed_disk() => SuiteCatalog.Embedded.Check(10, "Telemetry");
+
+    [Fact]
+    public void A_store_with_less_memory_rejects_what_does_not_fit() => SuiteCatalog.Embedded.Check(6, "Memory");
+
+    [Fact]
+    public void Leases_survive_a_server_on_the_same_directory() => SuiteCatalog.Embedded.Check(4, "Takeover");
+
+    [Fact]
     public void Each_public_method_overlaps_writes_and_gives_up_on_a_failed_disk()
     {
         // Telemetry changes no data, and the test disposes of the store after its disk has failed.

@@ -156,6 +156,9 @@ internal static class SuiteCatalog
             ["Leases"] = static world => new LeaseLifeTest(world).RunAsync(),
             ["Readers"] = static world => new ReaderTest(world).RunAsync(),
             ["Overlaps"] = static world => new OverlapTest(world).RunAsync(),
+            ["Telemetry"] = TelemetryTest.RunAsync,
+            ["Memory"] = static world => new MemoryLimitTest(world).RunAsync(),
+            ["Takeover"] = TakeoverTest.RunAsync,
             ["Remote"] = RemoteStoreTest.RunAsync,
         },
     };
@@ -206,6 +209,17 @@ internal static class SuiteCatalog
         Variants = OverloadTest.Scenarios,
     };
 
+    /// <summary>Operations of the client library, between whose calls another party changes something.</summary>
+    public static TestSuite Interference { get; } = new(
+        "Interference", InterferenceTest.RunAsync, [ClientContract, "ExactlyOnce", "FirstInFirstOut", "Released"])
+    {
+        GuidedShare = 6,
+        Executions = 300,
+        Cost = 1,
+        IsSequential = true,
+        Variants = InterferenceTest.Scenarios,
+    };
+
     /// <summary>One in-memory server, with the dense workloads of the three main properties.</summary>
     public static WorkloadSuite Properties { get; } = new("Properties", WorkloadProfiles.OfProperties)
     {
@@ -221,7 +235,7 @@ internal static class SuiteCatalog
     public static IReadOnlyList<Suite> All { get; } =
     [
         Server, Clusters, Raft, Storage, Client, Auth, Locks, Recipes, RangeStreams, Operators, Requests, Store,
-        Procedures, Users, Limits, Embedded, Freshness, LastingFaults, Overload, Properties, Histories,
+        Procedures, Users, Limits, Embedded, Freshness, LastingFaults, Overload, Properties, Histories, Interference,
     ];
 
     /// <summary>The names of all suites.</summary>

@@ -40,6 +40,7 @@ public sealed class PipelineTests(ITestOutputHelper output)
         ["Overload"] = "KeepRefusedBytes",
         ["Properties"] = "NeverFlushWatch",
         ["Histories"] = "ReuseLostRevisions",
+        ["Interference"] = "MixPages",
     };
 
     private static readonly Dictionary<string, Lazy<Outcome>> Outcomes =

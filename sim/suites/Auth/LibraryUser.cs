@@ -22,10 +22,16 @@ internal sealed class LibraryUser(SimWorld world, VigilCluster cluster, MachineP
     public async Task RunAsync(int times)
     {
         var process = machine.Process;
+        var options = new VigilClientOptions { User = "root", Password = AuthOperator.Password };
+        if ($"{options}".Contains(AuthOperator.Password, StringComparison.Ordinal))
+        {
+            fail("the text of the client's options contains the password");
+        }
+
         await using var client = new VigilClient(
             [.. cluster.Names.Select(static name => $"http://{name}:2379")],
             new Connections(address => (machine.Connect(new Uri(address).Host), new CancellationTokenSource())),
-            new VigilClientOptions { User = "root", Password = AuthOperator.Password },
+            options,
             process.Clock,
             process,
             process);

@@ -121,6 +121,12 @@ internal sealed class WatchUser(
             fail($"the text {position} was parsed as another position");
         }
 
+        if (position is { NextRevision: var next }
+            && (WatchPosition.Parse($"{next}").NextRevision != next || WatchPosition.TryParse($"{position}:", out _)))
+        {
+            fail($"the revision of {position} is not parsed, or a text with another field is accepted");
+        }
+
         return position;
     }
 

@@ -9,7 +9,16 @@ internal static class EmbeddedTest
     private static readonly WorkloadProfile Scope = WorkloadProfiles.Server.Densely();
 
     /// <summary>Runs one execution.</summary>
-    public static Task RunAsync(SimWorld world) => world.Choose("test", 21) switch
+    /// <remarks>The three tests that vary little get few executions.</remarks>
+    public static Task RunAsync(SimWorld world) => world.Choose("short test", 60) switch
+    {
+        59 => TelemetryTest.RunAsync(world),
+        58 => new MemoryLimitTest(world).RunAsync(),
+        57 => TakeoverTest.RunAsync(world),
+        _ => RunVariedAsync(world),
+    };
+
+    private static Task RunVariedAsync(SimWorld world) => world.Choose("test", 21) switch
     {
         < 15 => RunWorkloadAsync(world),
         15 => new ReaderTest(world).RunAsync(),

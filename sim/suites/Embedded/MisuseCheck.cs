@@ -24,6 +24,9 @@ internal sealed class MisuseCheck(SimWorld world, VigilStore store, EmbeddedApp 
         await ExpectAsync<ArgumentException>("a null operation", () => store.TxnAsync(new TxnOp([], new Op[1], [])));
         await ExpectAsync<ArgumentException>(
             "an empty range", () => store.WatchAsync(new KeyRange("b", "a")).FirstAsync().AsTask());
+        var unnamed = StoreWatchOptions.For(KeyRange.All) with { CursorStore = new Client.MemoryCursorStore() };
+        await ExpectAsync<ArgumentException>(
+            "a cursor without a name", () => store.WatchAsync(unnamed).FirstAsync().AsTask());
         await ExpectAsync<ArgumentException>("a logged read", () => ProposeAsync(new WriteCommand(new RangeOp("a"))));
         await ExpectAsync<ArgumentException>("lease 0", () => ProposeAsync(new GrantLeaseCommand(0, 5)));
         await ExpectAsync<StoreException>("an endless lease", () => store.GrantLeaseAsync(TimeSpan.MaxValue));

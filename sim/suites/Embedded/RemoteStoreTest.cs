@@ -1,4 +1,6 @@
 using System.Text.Json;
+using Grpc.Core.Interceptors;
+using Microsoft.Extensions.Logging.Abstractions;
 using Vigil.Client;
 using Vigil.Core;
 using Vigil.Embedded;
@@ -41,12 +43,31 @@ internal sealed class RemoteStoreTest
             MergeWatches = world.Choose("merges", 2) == 1,
             WatchStartDelay = world.Choose("starts watches", 2) == 1 ? TimeSpan.Zero : null,
         };
-        var connection = world.Network.Connect(app, server.Names.Single());
+        Grpc.Core.CallInvoker connection = world.Network.Connect(app, server.Names.Single());
+        if (world.Choose("hides its status", 4) == 3)
+        {
+            connection = connection.Intercept(new UnaryHook { Before = DenyStatus });
+        }
+
         await using var client = new VigilClient([connection], options, app.Clock, app, app);
         await using var remote = await VigilStore.ConnectAsync(client);
+        if (world.Choose("telemetry", 4) == 3)
+        {
+            remote.EnableTelemetry(NullLoggerFactory.Instance);
+        }
+
         await using var local = new VigilStore(
             StoreEngine.CreateInMemory(new() { TimeProvider = app.Clock }, new StoreEnvironment(app.Clock, app, app)));
         await new RemoteStoreTest(world, local, remote, client).RunAsync();
+    }
+
+    /// <summary>Since etcd 3.6, only root gets the status.</summary>
+    private static void DenyStatus(object request)
+    {
+        if (request is Api.StatusRequest)
+        {
+            throw Api.EtcdErrors.PermissionDenied.ToException();
+        }
     }
 
     /// <summary>Describes a result as JSON. The result is also read back, which must not change it.</summary>
@@ -119,10 +140,13 @@ internal sealed class RemoteStoreTest
 
         // A large value at either end makes the pages small, so that a scan of etcd splits its range.
         var large = _random.OneOf("large value", [-1, -1, 0, 9]);
+
+        // No key lies between keys that differ only by zeros at their end, so such a range can't be split.
+        var areAdjacent = _random.Chance("adjacent keys", 20);
         PutOp[] puts =
         [
-            .. Enumerable.Range(0, count)
-                .Select(n => new PutOp($"scanned/{n}", new string('v', n == large ? LargeBytes : 0))),
+            .. Enumerable.Range(0, count).Select(n => new PutOp(
+                $"scanned/{(areAdjacent ? new string('\0', n) : n)}", new string('v', n == large ? LargeBytes : 0))),
         ];
         await CompareAsync($"{puts.Length} puts", store => store.TxnAsync(new TxnOp([], puts, [])));
         var read = new RangeOp(range)

@@ -1,4 +1,5 @@
 using Vigil.Embedded;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
@@ -47,11 +48,15 @@ internal sealed class RetentionTest
     {
         foreach (var _ in _world.Repeat("run", 4 + _random.Below("runs", 10)))
         {
-            // A clock is recognizably behind if an earlier run has recorded a later time.
-            var isSlow = App.Options.RetainFor is not null && _runs.Count > 0 && _random.Chance("slow clock", 25);
+            var isSlow = App.Options.RetainFor is not null && _random.Chance("slow clock", 25);
             App.ClockLag = isSlow ? TimeSpan.FromDays(_random.OneOf("days behind", [365, 30])) : TimeSpan.Zero;
             await _store.RunAsync(UseAsync);
             await _world.Delay(Period * _random.OneOf("pause", [0.7, 0, 0.2, 3]));
+        }
+
+        if (App is { IsDurable: true, Options.RetainRevisions: { } retained } && _random.Chance("restores", 30))
+        {
+            await RestoreAsync(retained);
         }
     }
 
@@ -72,10 +77,36 @@ internal sealed class RetentionTest
 
         _runs.Add(new Run(_world.Clock.GetUtcNow(), first, store.CurrentRevision, IsClockRight));
         CheckHistory(store, MaxLag);
-        if (!IsClockRight && _random.Chance("clock is corrected", 50))
+
+        // No earlier run shows that the clock of the first run is behind. The store must get to see its correction.
+        var isFirst = _runs.Count == 1;
+        if (!IsClockRight && (isFirst || _random.Chance("clock is corrected", 50)))
         {
             App.Process.Clock.Jump(App.ClockLag);
+            await _world.Delay(isFirst ? Period / 9 : TimeSpan.Zero);
         }
+    }
+
+    /// <summary>A restore skips revisions. They don't count as retained, so the backup keeps its history.</summary>
+    private async Task RestoreAsync(long retained)
+    {
+        var (backup, revision) = (new DiskImage(EmbeddedApp.Name), 0L);
+        await _store.RunAsync(store =>
+        {
+            revision = store.CurrentRevision;
+            return App.BackUpAsync(backup);
+        });
+        App.Disk = backup;
+        await _store.RunAsync(store =>
+        {
+            // The first revision after the skip is retained too.
+            if (store.CompactRevision > Math.Max(0, revision + 1 - retained) && retained > 1)
+            {
+                _world.Fail(Bounded, $"A backup of revision {revision} is compacted at {store.CompactRevision}.");
+            }
+
+            return Task.CompletedTask;
+        });
     }
 
     private void CheckHistory(VigilStore store, int allowedLag)

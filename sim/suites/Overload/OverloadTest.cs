@@ -19,6 +19,9 @@ internal static class OverloadTest
         ("Cancellation", CancellationScenario.RunAsync),
         ("FullIndex", FullMemberScenarios.FillIndexAsync),
         ("FullStreams", FullMemberScenarios.FillStreamsAsync),
+        ("FullWatches", FullShareScenarios.FillWatchesAsync),
+        ("FullUsers", FullShareScenarios.FillUsersAsync),
+        ("StalledBackups", FullShareScenarios.StallBackupsAsync),
     ];
 
     /// <summary>The scenarios by name.</summary>

@@ -45,8 +45,9 @@ internal sealed class SmallCluster
     /// <param name="members">The number of members.</param>
     /// <param name="isHeapFull">Whether the heap has no free memory that calls could borrow.</param>
     /// <param name="windowBytes">The window of a request. It determines how many requests may wait.</param>
+    /// <param name="hasUsers">Whether there are users. Their share isn't scaled down, so the heap is larger.</param>
     public static async Task<SmallCluster> StartAsync(
-        SimWorld world, int members, bool isHeapFull = false, int windowBytes = 1_024)
+        SimWorld world, int members, bool isHeapFull = false, int windowBytes = 1_024, bool hasUsers = false)
     {
         var draw = new WorkloadRandom(world.Scheduler.Choices);
         var options = new WorldOptions
@@ -55,13 +56,15 @@ internal sealed class SmallCluster
             MemberSyncsMs = [.. Enumerable.Range(0, members).Select(_ => draw.OneOf("sync", [1, 5, 20]))],
             WindowBytes = 1_000,
         };
-        var memory = new MemoryPlan(HeapBytes)
+        var memory = new MemoryPlan(hasUsers ? 32 << 20 : HeapBytes)
         {
             AppendBytes = MemoryPlan.Unlimited.AppendBytes / Scale,
             WindowBytes = windowBytes,
         };
         var cluster = await ClusterSteps.StartAsync(
-            world, options, plan => ScaleDown(plan) with { Memory = memory, IsHeapFull = isHeapFull });
+            world,
+            options,
+            plan => ScaleDown(plan) with { Memory = memory, IsHeapFull = isHeapFull, HasUsers = hasUsers });
         return new SmallCluster(cluster, memory);
     }
 
@@ -190,6 +193,7 @@ internal sealed class SmallCluster
             ("a value file", store.Pins.FindKeptFiles().Count > 0),
             ("compacted history", store.IsHistoryHeld),
             ("a watch stream", store.ReadStats().Streams > 0),
+            ("the memory of a watch", store.WatchersBytes > 0),
             ("a request", assembly.Node?.Unanswered is not (null or (0, 0))),
         }
         where held.IsHeld
@@ -205,9 +209,10 @@ internal sealed class SmallCluster
 
         void Check(string what, long bytes)
         {
-            if (bytes > HeapBytes / 4)
+            if (bytes > Plan.HeapBytes / 4)
             {
-                Cluster.Fail(Law.MemoryBounded, $"the {what} of {lane.Process.Name} take {bytes} of {HeapBytes} bytes");
+                Cluster.Fail(
+                    Law.MemoryBounded, $"the {what} of {lane.Process.Name} take {bytes} of {Plan.HeapBytes} bytes");
             }
         }
     }

@@ -162,7 +162,12 @@ internal sealed class MemberProcedures(ModeledCluster cluster)
             {
                 0 => calls.EndOfAsync(to =>
                     new Maintenance.MaintenanceClient(cluster.To(asked)).MoveLeaderAsync(new() { TargetID = id }, to)),
-                1 => calls.EndOfAsync(to => members.MemberRemoveAsync(new() { ID = id }, to)),
+                1 => Task.WhenAll(
+                    calls.EndOfAsync(to => members.MemberRemoveAsync(new() { ID = id }, to)),
+                    cluster.Draw.Chance("updates it too", 30) && cluster.Members.Find(one => one.Id == id) is { } member
+                        ? calls.EndOfAsync(to =>
+                            members.MemberUpdateAsync(new() { ID = id, PeerURLs = { member.PeerUrls } }, to))
+                        : Task.CompletedTask),
                 _ => calls.EndOfAsync(to => members.MemberPromoteAsync(new() { ID = id }, to)),
             };
         }

@@ -24,6 +24,7 @@ internal sealed class LimitTest
     private readonly SimWorld _world;
     private readonly WorkloadRandom _draw;
     private readonly SimCluster _cluster;
+    private readonly CallInvoker _server;
     private readonly KV.KVClient _kv;
     private readonly Watch.WatchClient _watch;
     private readonly Limit[] _limits;
@@ -47,8 +48,8 @@ internal sealed class LimitTest
             world,
             options,
             plan => plan with { Limits = limits, Store = plan.Store with { AnswerBytesMax = AnswerBytes } });
-        var server = world.Network.Connect(world.Test, _cluster.Names[0]);
-        (_kv, _watch) = (new(server), new(server));
+        _server = world.Network.Connect(world.Test, _cluster.Names[0]);
+        (_kv, _watch) = (new(_server), new(_server));
         var (tooLarge, tooMany) = (EtcdErrors.RequestTooLarge.Message, EtcdErrors.RequestTooManyRequests.Message);
         _limits =
         [
@@ -61,6 +62,7 @@ internal sealed class LimitTest
             new("streams", limits.WatchStreamsMax, tooMany, OpenAsync),
             new("watches of a stream", limits.WatchesPerStreamMax, "watches at most", CreateAsync),
             new("elements of a request", RequestShape.FewElements, "too many fields and list items", FilterAsync),
+            new("unknown fields", RequestShape.FewElements, "too many fields and list items", SendUnknownAsync),
 
             // A few more are on their way.
             new("unread answers", limits.UnreadAnswersMax, tooMany, AskAsync) { Step = 10 },
@@ -184,6 +186,17 @@ internal sealed class LimitTest
     {
         using var stream = _watch.Watch();
         await CreateAsync(stream, filters: elements - 3);
+    }
+
+    /// <summary>Fields of a fixed size count too. A request beyond the limit may also end in a field.</summary>
+    private async Task SendUnknownAsync(int elements)
+    {
+        byte[][] fields = [[0x79, 0, 0, 0, 0, 0, 0, 0, 0], [0x7D, 0, 0, 0, 0]];
+        byte[] end = elements > RequestShape.FewElements && _draw.Chance("is cut", 50) ? [0x78] : [];
+        byte[] request = [.. Enumerable.Range(0, elements).SelectMany(field => fields[field % 2]), .. end];
+        var raw = Marshallers.Create(static bytes => bytes, static bytes => bytes);
+        var status = new Method<byte[], byte[]>(MethodType.Unary, Maintenance.Descriptor.FullName, "Status", raw, raw);
+        await _server.AsyncUnaryCall(status, host: null, default, request);
     }
 
     private static async Task CreateAsync(AsyncDuplexStreamingCall<WatchRequest, WatchResponse> stream, int filters = 0)

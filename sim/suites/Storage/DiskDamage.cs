@@ -164,15 +164,17 @@ internal sealed class DiskDamage(DiskImage image, Func<string, int, int> below)
         return true;
     }
 
-    /// <summary>Replaces the file by a valid one that belongs to another member.</summary>
+    /// <summary>Replaces the file by a valid one that belongs to another member or a newer build.</summary>
     private bool ReplaceByForeign(string name, byte[] bytes, bool isLast)
     {
         var others = bytes.ToArray();
         if (name == FileNames.Identity)
         {
-            BinaryPrimitives.WriteUInt64LittleEndian(others.AsSpan(12 + (8 * below("whose", 2))), 0xFE);
+            // The field is the cluster ID, the member ID, or the number of the format.
+            var field = below("whose", 3);
+            BinaryPrimitives.WriteUInt32LittleEndian(others.AsSpan(field == 2 ? 8 : 12 + (8 * field)), 0xFE);
             BinaryPrimitives.WriteUInt32LittleEndian(others.AsSpan(28), Checksum.Of(others.AsSpan(0, 28)));
-            Forbidden = "another member's directory";
+            Forbidden = field == 2 ? "a newer format" : "another member's directory";
         }
         else if (SegmentHeader.Read(bytes, out _) is { } header)
         {

@@ -149,6 +149,12 @@ internal sealed class StoreTest : IStoreTarget
     {
         var id = 1 + Below("lease", 3);
         CheckKeysOf(id);
+        var leases = _store.ListLeases();
+        if (!leases.OfType<LeaseInfo>().SequenceEqual(Enumerable.Range(0, leases.Count).Select(index => leases[index])))
+        {
+            Fail(Law.Reported, "the list of leases has other items by index than in its enumeration");
+        }
+
         if (_timers is not null)
         {
             _timers.UseLease(id);

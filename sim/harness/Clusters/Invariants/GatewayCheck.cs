@@ -72,8 +72,22 @@ internal sealed class GatewayCheck(Action<Law, string> fail) : Interceptor
             foreach (var spell in spellings)
             {
                 await CheckRequestAsync(filled, spell(filled));
+                CheckDamaged(Encoding.UTF8.GetBytes(spell(filled)));
             }
         }
+    }
+
+    /// <summary>The count of elements precedes the parser, so it must accept a text that is cut or malformed.</summary>
+    private void CheckDamaged(byte[] json)
+    {
+        var half = json[..(json.Length / 2)];
+        var (whole, cut, malformed) = (Count(json), Count(half), Count([.. half, 0, (byte)' ']));
+        if (cut > whole || malformed != cut)
+        {
+            fail(Law.Compatible, $"The gateway counts {whole} elements, {cut} in a half, and {malformed} if damaged.");
+        }
+
+        static long Count(byte[] text) => JsonRequests.Count(new ReadOnlySequence<byte>(text)).Count;
     }
 
     /// <summary>Every small message is checked, and the first large one of each type.</summary>

@@ -8,17 +8,16 @@ using Vigil.Seams;
 namespace Vigil.Sim.Harness;
 
 /// <summary>
-/// Snapshots with a single invalid property: an impossible cluster configuration, an impossible last entry, or a size
-/// other than announced.
+/// Snapshots with a single invalid property: an impossible cluster configuration, an impossible last entry, a size
+/// other than announced, or impossible contents.
 /// </summary>
 internal static class HostileSnapshots
 {
     /// <summary>The number of snapshots.</summary>
-    public const int Count = 17;
+    public const int Count = 21;
 
     /// <summary>An empty store. A member that accepted it would lose all data.</summary>
-    private static readonly byte[] Empty =
-        [.. new MemberSnapshot(new MemberState(), Manifest.Empty).Export().Parts.SelectMany(part => part.ToArray())];
+    private static readonly byte[] Empty = Export(Manifest.Empty.Metadata);
 
     /// <summary>Creates a snapshot: its header and, if it has any, its data.</summary>
     /// <param name="which">The index, from 0 to <see cref="Count"/>, exclusive.</param>
@@ -49,22 +48,37 @@ internal static class HostileSnapshots
         14 => Send(known, static head => head.Size = -1),
         15 => Send(known, static head => head.Size = long.MaxValue),
         16 => Send(known, static head => head.Size--),
+
+        // The member's state follows its length. Its first field is longer than the state, or ends too early.
+        17 => Send(known, static _ => { }, [4, 0, 0, 0, 0x7A, 100, 0, 0], [0, 0, 0, 0]),
+        18 => Send(known, static _ => { }, [3, 0, 0, 0, 0x7D], [0], [0]),
+
+        // A valid store has each lease once, and no epoch beyond its revision.
+        19 => Send(known, static _ => { }, Export(new(1, 0, [new(7, 5) { Grant = 1 }, new(7, 5) { Grant = 2 }], 2))),
+        20 => Send(known, static _ => { }, Export(new(1, 0, [], 0) { Timeline = new([new Epoch(1, 5, 6)]) })),
         _ => throw Invariant.Unreachable("Unknown case."),
     };
 
-    private static byte[][] Send(ObservedTraffic known, Action<SnapshotChunk> wrong, byte[]? data = null)
+    private static byte[] Export(SnapshotMetadata store) =>
+    [
+        .. new MemberSnapshot(new MemberState(), new Manifest(store, [])).Export().Parts
+            .SelectMany(static part => part.ToArray()),
+    ];
+
+    private static byte[][] Send(ObservedTraffic known, Action<SnapshotChunk> wrong, params byte[][] parts)
     {
-        data ??= Empty;
+        parts = parts is [] ? [Empty] : parts;
         var head = new SnapshotChunk
         {
             Cluster = known.Cluster,
             Message = known.Of(MessageKind.InstallSnapshot, known.Other, known.Term),
             Index = known.Committed + 5,
             Term = known.Term,
-            Size = data.Length,
+            Size = parts.Sum(static part => part.Length),
             Voters = { known.Id },
         };
         wrong(head);
-        return [head.ToByteArray(), new SnapshotChunk { Data = ByteString.CopyFrom(data) }.ToByteArray()];
+        var chunks = parts.Select(static part => new SnapshotChunk { Data = ByteString.CopyFrom(part) });
+        return [.. chunks.Prepend(head).Select(static chunk => chunk.ToByteArray())];
     }
 }

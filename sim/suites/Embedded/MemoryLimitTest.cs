@@ -1,0 +1,77 @@
+using Vigil.Core;
+using Vigil.Embedded;
+using Vigil.Sim.Harness;
+using Vigil.Sim.Testing;
+
+namespace Vigil.Sim.Suites;
+
+/// <summary>A store that is reopened with less memory rejects what doesn't fit, and keeps working.</summary>
+internal sealed class MemoryLimitTest
+{
+    private const int Keys = 400;
+    private const int WatchedKeyBytes = 100_000;
+
+    /// <summary>More watches of such a key than the smallest share of watches holds.</summary>
+    private const int MaxWatches = 100;
+
+    private readonly SimWorld _world;
+    private readonly WorkloadRandom _random;
+    private readonly LongLivedStore _store;
+
+    public MemoryLimitTest(SimWorld world)
+    {
+        (_world, _random) = (world, new WorkloadRandom(world.Scheduler.Choices));
+        _store = new LongLivedStore(world, _random, Embedding.Durable);
+    }
+
+    /// <summary>Runs one execution.</summary>
+    public async Task RunAsync()
+    {
+        await _store.RunAsync(store =>
+            Task.WhenAll(Enumerable.Range(0, Keys).Select(key => _store.TryPutAsync(store, $"k{key:d3}", bytes: 0))));
+        _store.App.Limits = MachineLimits.Large with { HeapBytes = 8 * MachineLimits.Unit };
+        await _store.RunAsync(_random.Chance("watches", 50) ? WatchAsync : DeleteAsync);
+    }
+
+    private static async Task<bool> IsRejectedAsync(Task request)
+    {
+        try
+        {
+            await request;
+            return false;
+        }
+        catch (StoreException e) when (e.Error == StoreError.NoSpace)
+        {
+            return true;
+        }
+    }
+
+    /// <summary>The tombstones of all keys would exhaust the memory at every later start.</summary>
+    private async Task DeleteAsync(VigilStore store)
+    {
+        var all = new DeleteRangeOp(KeyRange.Prefix("k"));
+        Task deleting = _random.Chance("in a transaction", 50)
+            ? store.TxnAsync(new TxnOp([], [new RangeOp("k"), all], []))
+            : store.DeleteAsync(all);
+        _world.Check(await IsRejectedAsync(deleting), "A delete is accepted although its tombstones don't fit.");
+        await _store.DeleteAsync(store, "k000");
+    }
+
+    private async Task WatchAsync(VigilStore store)
+    {
+        var options = StoreWatchOptions.For(new string('w', WatchedKeyBytes)) with { SnapshotFirst = true };
+        using var ending = new CancellationTokenSource();
+        List<Task> reads = [];
+        while (reads is [] or [.., { IsCompleted: false }])
+        {
+            _world.Check(reads.Count < MaxWatches, $"{reads.Count} watches of a long key fit into the memory.");
+            reads.Add(store.WatchAsync(options, ending.Token).CountAsync().AsTask());
+            await _world.Delay(TimeSpan.FromMilliseconds(1));
+        }
+
+        _world.Check(await IsRejectedAsync(reads[^1]), "A watch has ended by itself.");
+        ending.Cancel();
+        await Task.WhenAny(Task.WhenAll(reads));
+        _world.Check(_store.App.Member.Store.WatchersBytes == 0, "Watches that have ended still take memory.");
+    }
+}
