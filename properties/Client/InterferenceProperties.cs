@@ -1,6 +1,5 @@
 using Vigil.Properties.Support;
 using Vigil.Sim.Suites;
-using Vigil.Sim.Testing;
 using Xunit;
 
 namespace Vigil.Properties.Client;
