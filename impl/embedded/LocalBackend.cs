@@ -1,5 +1,6 @@
 using Vigil.Client.Leases;
 using Vigil.Core;
+using Vigil.Replica;
 
 namespace Vigil.Embedded;
 
@@ -20,11 +21,11 @@ internal sealed class LocalBackend(StoreEngine engine) : IStoreBackend
 
     public void ThrowIfEnded(CancellationToken cancellationToken) => engine.ThrowIfEnded(cancellationToken);
 
-    /// <remarks>The confirmation waits for the node's loop, and so for a disk that hangs.</remarks>
+    /// <remarks>A read would succeed while the disk hangs.</remarks>
     public Task ProbeAsync(CancellationToken cancellationToken) => engine.CallAsync(
         async member =>
         {
-            await member.Cluster.ConfirmReadAsync(cancellationToken);
+            await (member.Cluster is ClusterNode node ? node.ProbeAsync(cancellationToken) : ValueTask.CompletedTask);
             return true;
         },
         cancellationToken);

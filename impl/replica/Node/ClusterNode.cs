@@ -337,6 +337,9 @@ internal sealed class ClusterNode : ICluster
     internal async ValueTask<bool> DefragmentAsync(CancellationToken cancellationToken) =>
         await RequestAsync(new DefragmentCall(), cancellationToken);
 
+    /// <summary>Completes after a turn of the loop, which a disk that hangs delays.</summary>
+    internal ValueTask ProbeAsync(CancellationToken cancellationToken) => _reads.ConfirmInLoopAsync(cancellationToken);
+
     /// <summary>Frees the disk space that is cheap to free. See <see cref="DefragmentCall"/>.</summary>
     internal ValueTask<bool> ReclaimAsync(long toleratedLogBytes, CancellationToken cancellationToken) =>
         RequestAsync(new DefragmentCall { ToleratedLogBytes = toleratedLogBytes }, cancellationToken);

@@ -67,7 +67,7 @@ internal sealed class Reads
 
         try
         {
-            await _waiters.WaitAsync(new PendingRead(), _options.RequestTimeout, Post, cancellationToken);
+            await ConfirmInLoopAsync(cancellationToken);
         }
         catch
         {
@@ -75,6 +75,10 @@ internal sealed class Reads
             throw;
         }
     }
+
+    /// <summary>Like <see cref="ConfirmAsync"/>, but waits for the loop even if this member is alone.</summary>
+    public async ValueTask ConfirmInLoopAsync(CancellationToken cancellationToken) =>
+        await _waiters.WaitAsync(new PendingRead(), _options.RequestTimeout, Post, cancellationToken);
 
     /// <summary>Requests one read index for all new reads.</summary>
     /// <param name="readers">The reads; the list must not change afterwards.</param>
