@@ -39,7 +39,7 @@ public sealed class EmbeddedProperties
     public void Telemetry_reports_a_failed_disk() => SuiteCatalog.Embedded.Check(10, "Telemetry");
 
     [Fact]
-    public void A_store_with_less_memory_rejects_what_does_not_fit() => SuiteCatalog.Embedded.Check(6, "Memory");
+    public void A_store_stays_within_its_memory() => SuiteCatalog.Embedded.Check(10, "Memory");
 
     [Fact]
     public void Leases_survive_a_server_on_the_same_directory() => SuiteCatalog.Embedded.Check(4, "Takeover");

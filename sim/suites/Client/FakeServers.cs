@@ -11,6 +11,7 @@ internal sealed class FakeServers
 {
     private readonly Scheduler _scheduler;
     private readonly SimNetwork _network;
+    private readonly FakeVersions _versions;
     private readonly SimProcess[] _processes;
 
     /// <summary>Starts the servers.</summary>
@@ -26,6 +27,7 @@ internal sealed class FakeServers
         Keys = new FakeKeys(History, ResponseFaults);
         Leases = new FakeLeases(ResponseFaults);
         Watches = new FakeWatches(History, ResponseFaults, below);
+        _versions = new FakeVersions(ResponseFaults, needsRoot: below("status needs root", 4) == 3);
         _processes = [.. Enumerable.Range(0, count).Select(Start)];
     }
 
@@ -94,7 +96,7 @@ internal sealed class FakeServers
         KV.BindService(server, Keys);
         Lease.BindService(server, Leases);
         Watch.BindService(server, Watches);
-        Maintenance.BindService(server, new FakeVersions(ResponseFaults));
+        Maintenance.BindService(server, _versions);
         _network.Listen(server);
         return process;
     }

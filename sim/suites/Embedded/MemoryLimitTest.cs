@@ -5,7 +5,7 @@ using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Suites;
 
-/// <summary>A store that is reopened with less memory rejects what doesn't fit, and keeps working.</summary>
+/// <summary>A store stays within its memory, also if it is reopened with less, or is backed up often.</summary>
 internal sealed class MemoryLimitTest
 {
     private const int Keys = 400;
@@ -21,12 +21,19 @@ internal sealed class MemoryLimitTest
     public MemoryLimitTest(SimWorld world)
     {
         (_world, _random) = (world, new WorkloadRandom(world.Scheduler.Choices));
-        _store = new LongLivedStore(world, _random, Embedding.Durable);
+        var embedding = _random.Chance("in memory", 33) ? Embedding.InMemory : Embedding.Durable;
+        _store = new LongLivedStore(world, _random, embedding);
     }
 
     /// <summary>Runs one execution.</summary>
     public async Task RunAsync()
     {
+        if (!_store.App.IsDurable)
+        {
+            await _store.RunAsync(BackUpOftenAsync);
+            return;
+        }
+
         await _store.RunAsync(store =>
             Task.WhenAll(Enumerable.Range(0, Keys).Select(key => _store.TryPutAsync(store, $"k{key:d3}", bytes: 0))));
         _store.App.Limits = MachineLimits.Large with { HeapBytes = 8 * MachineLimits.Unit };
@@ -44,6 +51,19 @@ internal sealed class MemoryLimitTest
         {
             return true;
         }
+    }
+
+    /// <summary>Each backup seals a segment that keeps one key, and has little garbage.</summary>
+    private async Task BackUpOftenAsync(VigilStore store)
+    {
+        foreach (var backup in _world.Repeat("backup", 2 + _random.Below("backups", 10)))
+        {
+            await _store.TryPutAsync(store, $"kept {backup}", bytes: 0);
+            await _store.TryPutAsync(store, "again", MachineLimits.Unit / 2);
+            await _store.BackUpAsync(() => store.CompactAsync(store.CurrentRevision));
+        }
+
+        MemoryCheck.Check(_store.App.Member.Store, hasRested: false, (law, message) => _world.Fail(law.Name, message));
     }
 
     /// <summary>The tombstones of all keys would exhaust the memory at every later start.</summary>

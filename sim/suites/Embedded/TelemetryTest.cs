@@ -7,7 +7,7 @@ using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Suites;
 
-/// <summary>The health probe, the gauges and the log of a store tell the truth before and after its disk fails.</summary>
+/// <summary>The health probe, the gauges and the log of a store are right before and after its disk fails.</summary>
 internal sealed class TelemetryTest(SimWorld world) : ILoggerFactory, ILogger, IMeterFactory
 {
     private readonly List<LogLevel> _logged = [];
@@ -59,8 +59,10 @@ internal sealed class TelemetryTest(SimWorld world) : ILoggerFactory, ILogger, I
             (gauges["vigil.store.keys"], gauges["vigil.store.revision"]) == (keys, keys + 1),
             $"After {keys} puts, the gauges are {string.Join(", ", gauges)}.");
 
+        await HangAsync(store, disk);
         world.Log("disk", "fails");
-        disk.Faults = world.Choose("fault", 2) == 0 ? new() { FailSyncPercent = 100 } : new() { FailWritePercent = 100 };
+        var failsSync = world.Choose("fault", 2) == 0;
+        disk.Faults = failsSync ? new() { FailSyncPercent = 100 } : new() { FailWritePercent = 100 };
         await RequireFailureAsync("A put", store.PutAsync("lost", ""));
         await world.Delay(TimeSpan.FromSeconds(1));
         await RequireFailureAsync("The health probe", store.Backend.ProbeAsync(CancellationToken.None));
@@ -68,6 +70,24 @@ internal sealed class TelemetryTest(SimWorld world) : ILoggerFactory, ILogger, I
         world.Check(
             _logged.Order().SequenceEqual([LogLevel.Information, LogLevel.Warning, LogLevel.Critical]),
             $"For a start, a failed put and a stop, the store has logged: {string.Join(", ", _logged)}.");
+    }
+
+    /// <summary>While the disk hangs, the renewals of a lease fail, and the store doesn't count as healthy.</summary>
+    private async Task HangAsync(VigilStore store, DiskImage disk)
+    {
+        var timeToLive = TimeSpan.FromSeconds(2);
+        var lease = await store.GrantLeaseAsync(timeToLive);
+        await using var renewals = store.KeepLeaseAliveAsync(lease.Id).GetAsyncEnumerator();
+        await renewals.MoveNextAsync();
+        world.Log("disk", "hangs");
+        disk.Faults = new() { HangPercent = 100, Hang = 3 * timeToLive };
+        await RequireFailureAsync("A renewal", renewals.MoveNextAsync().AsTask());
+        var probe = store.Backend.ProbeAsync(CancellationToken.None);
+        await world.Delay(timeToLive / 2);
+        world.Check(!probe.IsCompleted, "The health probe passes while the disk hangs.");
+        disk.Faults = DiskFaults.None;
+        await probe;
+        await world.Delay(timeToLive);
     }
 
     private async Task RequireFailureAsync(string call, Task running)

@@ -47,6 +47,33 @@ internal static class FullMemberScenarios
             cluster.Members.Exists(full => one.Member.Alarms.IsRaised(full.Id, AlarmType.Nospace)));
     }
 
+    /// <summary>Writes wait for a flush in a store with little free memory. The surplus is rejected.</summary>
+    public static async Task FloodNearlyFullAsync(SimWorld world)
+    {
+        var small = await StartAsync(world, members: 1);
+        var (cluster, member) = (small.Cluster, small.Cluster.Elected);
+        var tenths = 7 + world.Choose("tenths", 3);
+        for (var key = 0; member.Machine.Assembly?.Member.Budget.UsesAtMost(tenths) == true; key++)
+        {
+            await cluster.TryPutAsync(member, $"k/{key}".PadRight(NameBytes));
+        }
+
+        var value = Value.ToStringUtf8();
+        var ends = await Task.WhenAll([.. world.Repeat("client", 24).Select(_ => WriteAsync())]);
+        cluster.Require(ends.Any(static end => end is PutResponse), Law.Served, "no put of a flood was served");
+        await small.RequireIdleAsync();
+
+        async Task<object> WriteAsync()
+        {
+            await world.Delay(TimeSpan.FromMilliseconds(world.Choose("begins after", 40)));
+            var end = await cluster.TryPutAsync(member, "flood", value);
+            var isDocumented = end is not RpcException rejection
+                || EtcdErrors.RequestTooManyRequests.Is(rejection) || EtcdErrors.NoSpace.Is(rejection);
+            cluster.Require(isDocumented, Law.Served, $"a put of a flood ended with {end}");
+            return end;
+        }
+    }
+
     /// <summary>Observers of an election fill the share of streams. Other calls are still served.</summary>
     public static async Task FillStreamsAsync(SimWorld world)
     {

@@ -22,6 +22,7 @@ internal static class OverloadTest
         ("FullWatches", FullShareScenarios.FillWatchesAsync),
         ("FullUsers", FullShareScenarios.FillUsersAsync),
         ("StalledBackups", FullShareScenarios.StallBackupsAsync),
+        ("NearlyFull", FullMemberScenarios.FloodNearlyFullAsync),
     ];
 
     /// <summary>The scenarios by name.</summary>
