@@ -34,7 +34,8 @@ internal static class ReadInterference
 
         var snapshot = (await test.Client.WatchAsync(SnapshotFirst, CancellationToken.None).FirstAsync()).Snapshot;
         var present = await test.Other.GetAsync(KeySelector.Prefix(Prefix), CancellationToken.None);
-        test.World.Check(present.Kvs.Equals(snapshot.Kvs), $"After {made} changes, a snapshot differs from the store.");
+        var isEqual = present.Kvs.Equals(snapshot?.Kvs);
+        test.World.Check(isEqual, $"After {made} changes, a snapshot differs from the store.");
 
         void Change(string value)
         {
