@@ -111,11 +111,12 @@ internal sealed class RetentionTest
 
     private void CheckHistory(VigilStore store, int allowedLag)
     {
-        // After a kill, only the next run can record the time of the last writes.
+        // After a kill, only the next run can record the time of the last writes. A first run that is killed while it
+        // opens may record a wrong time for revision 1, but a compaction at that revision removes no history.
         var (least, most) = App.Options.RetainRevisions is { } retained
             ? (store.CurrentRevision - retained - allowedLag, Math.Max(0, store.CurrentRevision - retained))
             : (RunsBefore(1.1 * Period).LastOrDefault(run => run.IsClockRight && IsClockRight).First,
-                RunsBefore(Period).LastOrDefault().Last);
+                Math.Max(1, RunsBefore(Period).LastOrDefault().Last));
         if (store.CompactRevision < least || store.CompactRevision > most)
         {
             _world.Fail(
