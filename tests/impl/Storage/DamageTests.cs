@@ -165,6 +165,14 @@ public sealed class DamageTests
     }
 
     [Fact]
+    public void A_snapshot_states_its_format_so_that_an_older_build_refuses_it()
+    {
+        var image = OnDisk.Lived();
+        var snapshot = image.Read(image.Names.Single(name => FileNames.ReadSnapshot(name) is not null));
+        Assert.Equal(3u, BinaryPrimitives.ReadUInt32LittleEndian(snapshot.AsSpan(8)));
+    }
+
+    [Fact]
     public void A_damaged_snapshot_is_refused_if_the_log_can_not_replace_it()
     {
         var image = OnDisk.Lived();
