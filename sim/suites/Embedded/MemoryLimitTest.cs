@@ -91,7 +91,9 @@ internal sealed class MemoryLimitTest
 
         _world.Check(await IsRejectedAsync(reads[^1]), "A watch has ended by itself.");
         ending.Cancel();
-        await Task.WhenAny(Task.WhenAll(reads));
+        var accepted = Task.WhenAll(reads.SkipLast(1));
+        await Task.WhenAny(accepted);
+        _world.Check(accepted.IsCanceled, "A watch that was accepted has not ended with its cancellation.");
         _world.Check(_store.App.Member.Store.WatchersBytes == 0, "Watches that have ended still take memory.");
     }
 }
