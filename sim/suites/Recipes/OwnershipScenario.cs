@@ -36,7 +36,7 @@ internal sealed class OwnershipScenario(SimWorld world, VigilCluster cluster, Re
     public async Task WorkAsync(RecipeWorker worker)
     {
         await worker.PutNeighborAsync(Name);
-        if (worker.Number == 1 && kind == RecipeKind.Mutex && cluster.IsCalm)
+        if (worker.Number == 1 && kind == RecipeKind.Mutex && cluster.IsCalm && world.Runs("revoke a waiter"))
         {
             await worker.RepeatAsync(times: 1, owner => RevokeWaiterAsync(worker, owner));
         }

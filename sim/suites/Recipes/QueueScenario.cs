@@ -34,7 +34,7 @@ internal sealed class QueueScenario(SimWorld world, VigilCluster cluster) : IRec
     public async Task WorkAsync(RecipeWorker worker)
     {
         await worker.PutNeighborAsync(Name);
-        if (cluster.IsCalm)
+        if (cluster.IsCalm && world.Runs("use a separate queue"))
         {
             await worker.RepeatAsync(times: 1, session => AddWhileWaitingAsync(worker, session));
             if (worker.Number == 1 && world.Choose("has a backlog", 4) == 3)
