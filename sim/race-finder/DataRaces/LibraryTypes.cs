@@ -122,7 +122,7 @@ internal static class LibraryTypes
     public static string InstanceName(string type)
     {
         var name = ShortName(type);
-        return name[0] is 'A' or 'I' or 'O' or 'X' ? $"an {name}" : $"a {name}";
+        return name[0] is 'A' or 'E' or 'I' or 'O' or 'X' ? $"an {name}" : $"a {name}";
     }
 
     private static bool StartsWithAny(string name, string[] prefixes) =>

@@ -81,7 +81,7 @@ internal sealed class StepUses
         _ when value is Enum or decimal or TimeSpan || value.GetType().IsPrimitive =>
             string.Create(CultureInfo.InvariantCulture, $"{value}"),
         _ when CodeNames.IsFSharpClosure(value.GetType()) => "a function",
-        _ => $"a {value.GetType().Name.Split('`')[0]}",
+        _ => LibraryTypes.InstanceName(value.GetType().Name),
     };
 
     private void Keep(string? field, string text)

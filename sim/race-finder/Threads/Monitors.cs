@@ -147,5 +147,5 @@ internal sealed class Monitors(ThreadScheduler scheduler)
         monitor.GetType() == typeof(object) ? "a lock" : $"the lock of {Name(monitor)}";
 
     private static string Name(object monitor) =>
-        monitor.GetType() == typeof(object) ? "an object" : $"a {monitor.GetType().Name.Split('`')[0]}";
+        monitor.GetType() == typeof(object) ? "an object" : LibraryTypes.InstanceName(monitor.GetType().Name);
 }
