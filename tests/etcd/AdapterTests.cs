@@ -9,6 +9,7 @@ using Xunit;
 namespace Vigil.Tests.Etcd;
 
 /// <summary>The three properties, against a user's store and a user's client.</summary>
+[Trait("Category", "Slow")]
 public sealed class AdapterTests
 {
     [Fact]
@@ -107,7 +108,6 @@ public sealed class AdapterTests
     public Task A_correct_client_passes_on_a_cluster(SimEtcd etcd) => A_correct_client_passes(etcd);
 
     [EtcdProperty(OnMachines = true, Executions = 10)]
-    [Trait("Category", "Slow")]
     public Task A_correct_client_passes_on_machines(SimEtcd etcd) => A_correct_client_passes(etcd);
 
     [Fact]
