@@ -13,8 +13,8 @@ internal static class ExitCodes
     public const int Unusable = 2;
 
     /// <summary>
-    /// The result is unknown. The same choices led to a different execution, or <c>replay</c> doesn't contain the check
-    /// that failed.
+    /// The result is unknown. The same choices led to a different execution, <c>replay</c> doesn't contain the check
+    /// that failed, or <c>exhaust</c> ran out of memory.
     /// </summary>
     public const int Diverged = 3;
 

@@ -52,7 +52,13 @@ internal sealed class StateRun(IStateScope scope, int? maxStates, TimeSpan? time
             Console.WriteLine($"  left out: {what}");
         }
 
-        return result.Limit == StateSearchLimit.Stop ? ExitCodes.Stopped : ExitCodes.Held;
+        // The command line sets the limits of states and time, but nobody asks for a lack of memory.
+        return result.Limit switch
+        {
+            StateSearchLimit.Stop => ExitCodes.Stopped,
+            StateSearchLimit.Memory => ExitCodes.Diverged,
+            _ => ExitCodes.Held,
+        };
     }
 
     /// <summary>Prints the seeded bugs that the scope finds, and returns the exit code.</summary>

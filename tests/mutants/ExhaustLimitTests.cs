@@ -1,0 +1,24 @@
+using Vigil.Sim.Cli;
+using Vigil.Tests.Support;
+using Xunit;
+
+namespace Vigil.Tests.Mutants;
+
+/// <summary>A partial state search passes only if the command line has set the limit that it reached.</summary>
+[Trait("Category", "Slow")]
+public sealed class ExhaustLimitTests
+{
+    private const string SmallHeap = "0x8000000";
+
+    [Theory]
+    [InlineData("exhaust --scope watch-failover", "ran out of memory", ExitCodes.Diverged)]
+    [InlineData("exhaust --scope watch-failover --states 1000", "increase --states", ExitCodes.Held)]
+    public void The_exit_code_depends_on_the_limit(string line, string limit, int expected)
+    {
+        var (code, output, _) = SimProcessRun.Of(line.Split(' '))
+            .WithVariable("DOTNET_GCHeapHardLimit", SmallHeap).Run();
+
+        Assert.Matches($"partial: .*{limit}", output);
+        Assert.Equal(expected, code);
+    }
+}
