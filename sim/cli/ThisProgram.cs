@@ -1,5 +1,6 @@
 using Vigil.Seams.Hosting;
 using Vigil.Sim.Engine;
+using Vigil.Sim.Sweeps;
 
 namespace Vigil.Sim.Cli;
 
@@ -28,6 +29,9 @@ internal static class ThisProgram
         : AppContext.BaseDirectory.StartsWith(Path.GetFullPath("artifacts/bin/Vigil.Sim/"), StringComparison.Ordinal)
             ? $"dotnet run --project {Shell.Quote(Path.GetFullPath("sim"))} --"
         : ByAssembly;
+
+    /// <summary>The clone that this program was built in; null if it is installed. A signal ends its builds.</summary>
+    public static Clone? Clone => Clone.OfThisProgram is { } clone ? clone with { Start = Termination.Start } : null;
 
     private static bool IsInstalled => File.Exists(Path.Combine(AppContext.BaseDirectory, ToolSettings));
 

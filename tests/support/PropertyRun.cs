@@ -16,8 +16,7 @@ internal sealed class PropertyRun(SeededRun seeded)
 {
     private static readonly AsyncLocal<PropertyRun?> Running = new();
 
-    private static readonly Lazy<BugsLoadContext> WithBugs = new(static () =>
-        new(Path.Combine(Path.GetDirectoryName(TestAssembly.PathOf("Vigil.Sim.Mutation")) ?? "", "bugs")));
+    private static readonly Lazy<BugsLoadContext> WithBugs = new(static () => new(BugsFolder.Get(Clone.OfThisProgram)));
 
     /// <summary>The run of the property that is being checked.</summary>
     public static PropertyRun Current =>

@@ -1,6 +1,7 @@
 using System.Runtime.Loader;
 using System.Text.RegularExpressions;
 using Vigil.Sim.Harness;
+using Vigil.Sim.Sweeps;
 
 namespace Vigil.Sim.Cli;
 
@@ -23,9 +24,16 @@ internal static partial class BuildWithBugs
     /// <returns>The exit code.</returns>
     public static int Run(string[] words)
     {
-        if ((NeedsBugs(words) ? Termination.Handle(BugsFolder.Get) : AppContext.BaseDirectory) is not { } folder)
+        string folder;
+        try
         {
-            return ExitCodes.Unusable;
+            folder = NeedsBugs(words)
+                ? Termination.Handle(static () => BugsFolder.Get(ThisProgram.Clone))
+                : AppContext.BaseDirectory;
+        }
+        catch (IOException missing)
+        {
+            return SearchOptions.ReportError(missing.Message);
         }
 
         var program = new BugsLoadContext(folder, IsGuided(words))

@@ -1,4 +1,5 @@
 using Vigil.Sim.Mutants;
+using Vigil.Sim.Sweeps;
 using Vigil.Tests.Support;
 using Xunit;
 
@@ -40,8 +41,7 @@ public sealed class StalePatchTests : IDisposable
     [Fact]
     public void No_patch_of_the_repository_is_stale()
     {
-        var compiler = Path.GetDirectoryName(TestAssembly.PathOf("Vigil.Sim.Mutation"))!;
-        var stale = File.ReadAllText(Path.Combine(compiler, "bugs", BugBuild.StaleFileName));
+        var stale = File.ReadAllText(Path.Combine(BugsFolder.Get(Clone.OfThisProgram), BugBuild.StaleFileName));
         Assert.True(stale.Length == 0, stale);
     }
 
