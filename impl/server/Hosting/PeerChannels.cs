@@ -102,7 +102,9 @@ internal sealed class PeerChannels(PeerTls? tls = null) : IPeerConnector, IDispo
     private ValueTask<Stream> ConnectAsync(Uri address, TimeSpan timeLimit, CancellationToken cancellationToken)
     {
         var to = new DnsEndPoint(address.IdnHost, address.Port);
-        var options = address.Scheme == Uri.UriSchemeHttps ? tls?.Options ?? new() : null;
-        return TlsConnector.OpenAsync(to, to.Host, options, timeLimit, cancellationToken);
+        var isSecure = address.Scheme == Uri.UriSchemeHttps;
+        return isSecure && tls is not null
+            ? tls.OpenAsync(to, timeLimit, cancellationToken)
+            : TlsConnector.OpenAsync(to, to.Host, isSecure ? new() : null, timeLimit, cancellationToken);
     }
 }

@@ -1,4 +1,6 @@
+using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 
 namespace Vigil.Server.Hosting;
 
@@ -7,6 +9,22 @@ namespace Vigil.Server.Hosting;
 /// </summary>
 internal sealed class PeerListener
 {
+    private static readonly ConditionalWeakTable<ListenOptions, PeerListener> Marked = [];
+
+    /// <summary>Marks a listener and its connections.</summary>
+    public static void Mark(ListenOptions listen)
+    {
+        var mark = Marked.GetValue(listen, static _ => new PeerListener());
+        listen.Use(next => connection =>
+        {
+            connection.Features.Set(mark);
+            return next(connection);
+        });
+    }
+
+    /// <summary>Whether a listener is for members. Middleware that runs before the mark is set can ask too.</summary>
+    public static bool IsMarked(ListenOptions listen) => Marked.TryGetValue(listen, out _);
+
     /// <summary>Makes an endpoint refuse calls that arrive through the wrong listener.</summary>
     public static void Guard(EndpointBuilder endpoint, bool isForPeers)
     {

@@ -49,13 +49,13 @@ public sealed record TlsOptions
     public bool ClientCertAuth { get; set; }
 
     /// <summary>
-    /// Gets or sets the path of a certificate revocation list in PEM or DER format, or <see langword="null"/> for no
-    /// list.
+    /// Gets or sets the path of a file with one or more certificate revocation lists in PEM or DER format, or
+    /// <see langword="null"/> for no list.
     /// </summary>
     /// <remarks>
-    /// The member rejects clients whose certificate is revoked, and closes their open connections within 5 seconds.
+    /// The member rejects revoked certificates, and closes their open connections in both directions within 5 seconds.
     /// This option requires <see cref="TrustedCaFile"/>. As in etcd, neither the signature nor the expiration date of
-    /// the list is checked.
+    /// a list is checked.
     /// </remarks>
     public string? CrlFile { get; set; }
 
@@ -77,13 +77,10 @@ public sealed record TlsOptions
 
     /// <summary>
     /// Gets or sets a value that indicates whether a client certificate must match the address that the client connects
-    /// from.
+    /// from. The default, <see langword="null"/>, checks other members but not clients, as etcd does.
     /// </summary>
-    /// <remarks>
-    /// The check applies only to certificates that contain IP addresses or host names. etcd performs this check between
-    /// members.
-    /// </remarks>
-    public bool ChecksAddress { get; set; }
+    /// <remarks>The check applies only to certificates that contain IP addresses or host names.</remarks>
+    public bool? ChecksAddress { get; set; }
 
     /// <summary>
     /// Gets or sets a value that indicates whether the member generates a self-signed certificate at startup if

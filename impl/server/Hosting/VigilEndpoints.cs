@@ -69,11 +69,7 @@ public static class VigilEndpoints
             throw new StartException(problem);
         }
 
-        listen.Use(next => connection =>
-        {
-            connection.Features.Set(new PeerListener());
-            return next(connection);
-        });
+        PeerListener.Mark(listen);
         return listen;
     }
 

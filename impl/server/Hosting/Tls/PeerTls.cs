@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Vigil.Seams.Hosting;
@@ -15,10 +16,35 @@ internal sealed class PeerTls(TlsOptions options, RenewedFiles<TlsState> files, 
 {
     private readonly CipherSuitesPolicy? _ciphers = CipherSuites.PolicyOf(options.CipherSuites);
 
-    /// <summary>New options for one handshake, with the certificates that are in the files now.</summary>
-    public SslClientAuthenticationOptions Options => OptionsOf(files.Read(complain));
+    /// <summary>Connects with the current certificates, and disconnects if the member's is revoked later.</summary>
+    /// <inheritdoc cref="TlsConnector.OpenAsync"/>
+    public async ValueTask<Stream> OpenAsync(DnsEndPoint to, TimeSpan timeLimit, CancellationToken cancellationToken)
+    {
+        var (state, serials) = (files.Read(complain), Array.Empty<byte[]>());
+        var handshake = OptionsOf(state, chain => serials = TlsState.SerialsOf(chain));
+        var connection = await TlsConnector.OpenAsync(to, to.Host, handshake, timeLimit, cancellationToken);
+        if (options.CrlFile is not null)
+        {
+            _ = CloseWhenRevokedAsync(connection, new CheckedChain(serials, state), to.Host);
+        }
 
-    private SslClientAuthenticationOptions OptionsOf(TlsState state) => new()
+        return connection;
+    }
+
+    private async Task CloseWhenRevokedAsync(Stream connection, CheckedChain chain, string host)
+    {
+        using var timer = new PeriodicTimer(CheckedChain.Interval, TimeProvider.System);
+        while (await timer.WaitForNextTickAsync() && connection.CanRead)
+        {
+            if (chain.FindRevoked(files.Read(complain)) is { } why)
+            {
+                complain($"The connection to the member at {host} was closed: it {why}.");
+                await connection.DisposeAsync();
+            }
+        }
+    }
+
+    private SslClientAuthenticationOptions OptionsOf(TlsState state, Action<X509Chain?> onChain) => new()
     {
         ClientCertificateContext = state.Own,
         EnabledSslProtocols = options.Protocols,
@@ -26,6 +52,7 @@ internal sealed class PeerTls(TlsOptions options, RenewedFiles<TlsState> files, 
         CertificateChainPolicy = CertificateCheck.PolicyOf(state.Authorities),
         RemoteCertificateValidationCallback = (connection, certificate, chain, errors) =>
         {
+            onChain(chain);
             var host = (connection as SslStream)?.TargetHostName;
             var why = FindProblem(state, certificate, chain, errors, host);
             if (why is not null)

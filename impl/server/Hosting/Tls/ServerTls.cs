@@ -21,9 +21,6 @@ internal sealed class ServerTls(TlsOptions options, RenewedFiles<TlsState> files
     /// <summary>The time-out of the TLS handshake.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>How often the certificate of an open connection is compared with the revocation list.</summary>
-    private static readonly TimeSpan RevocationInterval = TimeSpan.FromSeconds(5);
-
     private readonly CipherSuitesPolicy? _ciphers = CipherSuites.PolicyOf(options.CipherSuites);
     private readonly HostResolver _resolver = new();
     private readonly CertificateTerm _term = new(options.CertFile, TimeProvider.System);
@@ -52,7 +49,7 @@ internal sealed class ServerTls(TlsOptions options, RenewedFiles<TlsState> files
             HandshakeTimeout = Timeout,
             OnConnection = hello => ValueTask.FromResult(Answer(hello.Connection, protocols, refusals)),
         });
-        listen.Use(next => connection => AdmitAsync(connection, next, refusals, time));
+        listen.Use(next => connection => AdmitAsync(listen, connection, next, refusals, time));
     }
 
     private SslServerAuthenticationOptions Answer(
@@ -108,12 +105,17 @@ internal sealed class ServerTls(TlsOptions options, RenewedFiles<TlsState> files
     };
 
     private async Task AdmitAsync(
-        ConnectionContext connection, ConnectionDelegate next, TlsRefusals refusals, TimeProvider time)
+        ListenOptions listen,
+        ConnectionContext connection,
+        ConnectionDelegate next,
+        TlsRefusals refusals,
+        TimeProvider time)
     {
         var shown = connection.Features.Get<ITlsConnectionFeature>()?.ClientCertificate;
         if (shown is not null && options.RequiresCertificate)
         {
-            if (options.ChecksAddress && connection.RemoteEndPoint is IPEndPoint { Address: var address }
+            if ((options.ChecksAddress ?? PeerListener.IsMarked(listen))
+                && connection.RemoteEndPoint is IPEndPoint { Address: var address }
                 && await PeerAddress.CheckAsync(shown, address, _resolver, connection.ConnectionClosed) is { } why)
             {
                 refusals.Add($"A connection from {address} was rejected: it {why}.");
@@ -131,29 +133,19 @@ internal sealed class ServerTls(TlsOptions options, RenewedFiles<TlsState> files
 
     /// <summary>Closes a connection when a new revocation list contains one of its certificates.</summary>
     private ITimer CloseWhenRevoked(
-        ConnectionContext connection, CheckedChain chain, TlsRefusals refusals, TimeProvider time)
-    {
-        var last = chain.State;
-        return time.CreateTimer(
-            _ =>
+        ConnectionContext connection, CheckedChain chain, TlsRefusals refusals, TimeProvider time) => time.CreateTimer(
+        _ =>
+        {
+            if (chain.FindRevoked(files.Read(refusals.Warn)) is { } why)
             {
-                var state = files.Read(refusals.Warn);
-                if (!ReferenceEquals(state, last) && state.FindRevoked(chain.Serials) is { } why)
-                {
-                    refusals.Add($"A connection from {AddressOf(connection)} was closed: it {why}.");
-                    connection.Abort();
-                }
-
-                last = state;
-            },
-            state: null,
-            RevocationInterval,
-            RevocationInterval);
-    }
+                refusals.Add($"A connection from {AddressOf(connection)} was closed: it {why}.");
+                connection.Abort();
+            }
+        },
+        state: null,
+        CheckedChain.Interval,
+        CheckedChain.Interval);
 
     private static string AddressOf(ConnectionContext client) =>
         client.RemoteEndPoint is IPEndPoint { Address: var address } ? address.ToString() : "an unknown address";
-
-    /// <summary>The serial numbers of a connection's certificates, and the files that the handshake used.</summary>
-    private sealed record CheckedChain(byte[][] Serials, TlsState State);
 }

@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using Vigil.Seams.Hosting;
 
 namespace Vigil.Server.Hosting.Tls;
@@ -9,7 +10,7 @@ namespace Vigil.Server.Hosting.Tls;
 /// <summary>The loaded certificates of a member.</summary>
 /// <param name="Own">The member's own certificate.</param>
 /// <param name="Authorities">The trusted authorities; null for those that the operating system trusts.</param>
-/// <param name="Revoked">The content of the certificate revocation list; null for none.</param>
+/// <param name="Revoked">The content of the file with the certificate revocation lists; null for none.</param>
 internal sealed record TlsState(
     SslStreamCertificateContext Own, X509Certificate2Collection? Authorities, byte[]? Revoked)
 {
@@ -53,7 +54,7 @@ internal sealed record TlsState(
     /// <summary>Finds a revoked certificate, by serial number only, as in etcd.</summary>
     /// <returns>A sentence without its subject; null if none was revoked.</returns>
     public string? FindRevoked(byte[][] serials) => serials
-        .Where(serial => Revoked is not null && Load(Revoked).RemoveEntry(serial))
+        .Where(serial => Revoked is not null && Load(Revoked).Exists(list => list.RemoveEntry(serial)))
         .Select(static serial => $"has a certificate that was revoked: {Convert.ToHexString(serial)}")
         .FirstOrDefault();
 
@@ -91,7 +92,23 @@ internal sealed record TlsState(
         }
     }
 
-    private static CertificateRevocationListBuilder Load(byte[] list) => list.AsSpan().StartsWith("-----"u8)
-        ? CertificateRevocationListBuilder.LoadPem(System.Text.Encoding.ASCII.GetString(list), out _)
-        : CertificateRevocationListBuilder.Load(list, out _);
+    /// <summary>Reads every list of a file. A damaged list is an error, because its certificates would pass.</summary>
+    private static List<CertificateRevocationListBuilder> Load(byte[] file)
+    {
+        const string Begin = "-----BEGIN X509 CRL-----";
+        if (Encoding.ASCII.GetString(file).Split(Begin) is [_, _, ..] parts)
+        {
+            return [.. parts[1..].Select(static pem => CertificateRevocationListBuilder.LoadPem(Begin + pem, out _))];
+        }
+
+        var (lists, at) = (new List<CertificateRevocationListBuilder>(), 0);
+        do
+        {
+            lists.Add(CertificateRevocationListBuilder.Load(file.AsSpan(at), out _, out var length));
+            at += length;
+        }
+        while (at < file.Length);
+
+        return lists;
+    }
 }

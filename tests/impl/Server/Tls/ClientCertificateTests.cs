@@ -71,6 +71,19 @@ public sealed class ClientCertificateTests : IAsyncLifetime
         Assert.Null(await _server.PutAsync(_server.Client(_server.Authority.Issue("another"))));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Every_list_of_a_file_applies(bool isPem)
+    {
+        var client = _server.Authority.Issue("client");
+        var file = _server.Stranger.Revoke(isPem);
+        File.AppendAllBytes(file, File.ReadAllBytes(_server.Authority.Revoke(isPem, client.Cert)));
+        await _server.StartAsync(more: tls => Trusting(tls) with { CrlFile = file });
+        Assert.NotNull(await _server.PutAsync(_server.Client(client)));
+        Assert.Null(await _server.PutAsync(_server.Client(_server.Authority.Issue("another"))));
+    }
+
     [Fact]
     public async Task A_client_certificate_can_be_revoked_while_the_server_runs()
     {

@@ -1,3 +1,5 @@
+using System.Security.Cryptography.X509Certificates;
+using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Client;
 using Vigil.Client.Hosting;
@@ -87,6 +89,43 @@ public sealed class PeerCertificateTests : IAsyncLifetime
             _files.Log.Lines, line => line.Contains("it has a certificate that was revoked", StringComparison.Ordinal));
     }
 
+    /// <summary>The revoked member has no list, so only the others can close their connections to it.</summary>
+    [Fact]
+    public async Task A_running_member_receives_nothing_after_its_revocation()
+    {
+        var revoked = _files.Authority.Revoke(isPem: false);
+        await Task.WhenAll(StartAsync("a", revoked: revoked), StartAsync("b", revoked: revoked));
+        await ServesAsync("a", "1");
+        await StartAsync("c");
+        await ServesAsync("c", "1");
+
+        _files.Authority.Revoke(isPem: false, _certificates["c"].Cert);
+
+        await using var excluded = Client("c");
+        while ((await excluded.GetStatusAsync(_files.Token)).Leader != 0)
+        {
+            await ServesAsync("a", "2");
+        }
+
+        await ServesAsync("b", "secret");
+        var read = new Api.RangeRequest { Key = ByteString.CopyFromUtf8("b"), Serializable = true };
+        Assert.Empty((await excluded.GetAsync(read, _files.Token)).Kvs);
+    }
+
+    [Fact]
+    public async Task A_member_with_a_certificate_for_another_address_is_rejected()
+    {
+        await StartAsync("a");
+        var (cert, key) = _files.Authority.Issue("elsewhere", hosts: ["127.9.9.9"]);
+        using var shown = Seams.Hosting.CertificateFiles.Usable(X509Certificate2.CreateFromPemFile(cert, key));
+        using var channel = Direct.Channel(PeerUrl("a"), RawHttp2.AnyCertificate, shown);
+
+        await Assert.ThrowsAsync<RpcException>(() => new Api.Peers.Peer.PeerClient(channel)
+            .MembersAsync(new Api.Peers.MembersCall(), cancellationToken: _files.Token).ResponseAsync);
+
+        Assert.Contains(_files.Log.Lines, line => line.Contains("has a certificate for 127.9.9.9, but connects from"));
+    }
+
     [Fact]
     public async Task The_peer_port_refuses_callers_without_a_certificate()
     {
@@ -144,7 +183,6 @@ public sealed class PeerCertificateTests : IAsyncLifetime
                         TrustedCaFile = trusted ?? _files.Authority.CaFile,
                         CrlFile = revoked,
                         ClientCertAuth = true,
-                        ChecksAddress = true,
                     },
                 },
             },
