@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Vigil.Cli;
 
-/// <summary>Reads lines as <see cref="ByteText"/>.</summary>
+/// <summary>Reads lines of UTF-8 text.</summary>
 /// <param name="input">The input, which is left open.</param>
 internal sealed class ByteLines(Stream input) : TextReader
 {
@@ -13,7 +13,7 @@ internal sealed class ByteLines(Stream input) : TextReader
     private bool _isFirst = true;
 
     /// <summary>Reads the next line. A byte order mark of UTF-8 at the beginning of the input is skipped.</summary>
-    /// <exception cref="CliException">The input is UTF-16.</exception>
+    /// <exception cref="CliException">The line is not UTF-8.</exception>
     public override string? ReadLine()
     {
         var line = _bytes.ReadLine();
@@ -29,7 +29,11 @@ internal sealed class ByteLines(Stream input) : TextReader
         }
 
         _isFirst = false;
-        return line is null ? null : ByteText.Of(Encoding.Latin1.GetBytes(line));
+        var text = line is null ? null : ByteText.Of(Encoding.Latin1.GetBytes(line));
+        return text is null || ByteText.IsUtf8(text) ? text : throw new CliException(
+            $"the input is not UTF-8 in {ByteText.Show(text)}: save it as UTF-8, or write binary data in double quotes,"
+            + " as in \"\\xff\"",
+            ExitCodes.InvalidInput);
     }
 
     /// <inheritdoc/>

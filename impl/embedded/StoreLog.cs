@@ -23,4 +23,10 @@ internal static partial class StoreLog
 
     [LoggerMessage(6, LogLevel.Error, "A listener rejected the new settings in {Prefix}. Store valid values.")]
     public static partial void SettingsRejected(this ILogger logger, Exception exception, string prefix);
+
+    [LoggerMessage(7, LogLevel.Error, "The setting {Key} is skipped, because it isn't UTF-8. Store it as UTF-8.")]
+    public static partial void SettingSkipped(this ILogger logger, string key);
+
+    [LoggerMessage(8, LogLevel.Warning, "Several stores were added to the services. Only the last one is used.")]
+    public static partial void StoreReplaced(this ILogger logger);
 }

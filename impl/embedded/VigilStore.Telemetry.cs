@@ -1,6 +1,5 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 using Vigil.Seams;
 
 namespace Vigil.Embedded;
@@ -8,11 +7,12 @@ namespace Vigil.Embedded;
 /// <content>Logs and metrics.</content>
 public sealed partial class VigilStore
 {
+    private const int MaxEarlyMessages = 100;
+
+    /// <summary>The messages that wait for <see cref="EnableTelemetry"/>. It is its own lock.</summary>
+    private readonly List<Action<ILogger>> _earlyMessages = [];
     private volatile StoreTelemetry? _telemetry;
     private bool _isTelemetryEnabled;
-
-    /// <summary>The logger that <see cref="EnableTelemetry"/> has set.</summary>
-    internal ILogger Logger => _telemetry?.Logger ?? NullLogger.Instance;
 
     /// <summary>Starts to write logs, and to publish metrics with the meter <c>Vigil.Embedded</c>.</summary>
     /// <param name="loggerFactory">Creates the logger of the category <c>Vigil.Embedded.VigilStore</c>.</param>
@@ -26,6 +26,25 @@ public sealed partial class VigilStore
         if (!Interlocked.Exchange(ref _isTelemetryEnabled, true))
         {
             _telemetry = new StoreTelemetry(_backend, loggerFactory, meterFactory);
+            Log(static _ => { });
+        }
+    }
+
+    /// <summary>Logs a message, or keeps it for later: a host reads its configuration before it has a logger.</summary>
+    internal void Log(Action<ILogger> message)
+    {
+        lock (_earlyMessages)
+        {
+            if (_telemetry is { Logger: var logger })
+            {
+                _earlyMessages.ForEach(early => early(logger));
+                _earlyMessages.Clear();
+                message(logger);
+            }
+            else if (_earlyMessages.Count < MaxEarlyMessages)
+            {
+                _earlyMessages.Add(message);
+            }
         }
     }
 

@@ -8,14 +8,12 @@ internal sealed class DelSyntax : IRequestSyntax
 {
     private readonly Positionals _arguments = new(
         "<key> [<range_end>]",
-        "The key; with range_end, all keys from key up to, but not including, range_end");
+        "The key; with range_end and --range, all keys from key up to, but not including, range_end");
     private readonly Option<bool> _prefix = Flag.Create("--prefix", "All keys with this prefix");
     private readonly Option<bool> _fromKey = Flag.Create(
         "--from-key", "All keys greater than or equal to this one, by byte value");
     private readonly Option<bool> _prevKv = Flag.Create("--prev-kv", "Show the deleted key-value pairs");
-
-    private readonly Option<bool> _range = Flag.Create(
-        "--range", "Has no effect; it skips a delay of 2 seconds in etcdctl 3.6, which vigil does not have");
+    private readonly Option<bool> _range = Flag.Create("--range", "Confirm that the second argument ends a range");
 
     public void AddTo(Command command)
     {
@@ -36,6 +34,13 @@ internal sealed class DelSyntax : IRequestSyntax
         }
 
         var range = KeyArguments.Read(arguments, parsed.GetValue(_prefix), parsed.GetValue(_fromKey));
+        if (arguments is [var first, var end] && !parsed.GetValue(_range))
+        {
+            throw CliException.BadArguments(
+                $"del with two arguments deletes every key from {ByteText.Show(first)} up to {ByteText.Show(end)}: add"
+                + " --range to delete that range, or delete one key at a time");
+        }
+
         return new RequestOp
         {
             RequestDeleteRange = new DeleteRangeRequest

@@ -54,9 +54,8 @@ internal sealed class TxnScript(TextReader lines, Terminal terminal, bool isInte
 
     private string? ReadLine()
     {
-        var line = lines.ReadLine();
         _lineNumber++;
-        return line?.Trim();
+        return lines.ReadLine()?.Trim();
     }
 
     private IEnumerable<T> ReadPart<T>(string prompt, Func<string, T> parse)

@@ -1,3 +1,5 @@
+using System.Text;
+using System.Text.Unicode;
 using Microsoft.Extensions.Configuration;
 using Vigil.Core;
 using Vigil.Seams;
@@ -9,9 +11,12 @@ internal sealed class StoreConfigurationProvider(VigilStore store, Bytes prefix)
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
 
-    /// <summary>Guards <see cref="_following"/> and the writes of the data.</summary>
+    /// <summary>Guards the fields below and the writes of the data.</summary>
     private readonly object _gate = new();
     private CancellationTokenSource? _following;
+
+    /// <summary>The keys that are not text, with the revisions for which they were logged.</summary>
+    private HashSet<(Bytes Key, long Revision)> _skipped = [];
 
     /// <summary>Reads the keys, and replaces the previous watch, which may be behind that read.</summary>
     public override void Load()
@@ -56,7 +61,7 @@ internal sealed class StoreConfigurationProvider(VigilStore store, Bytes prefix)
             }
             catch (Exception e)
             {
-                store.Logger.SettingsNotWatched(e, prefix.ToEscapedString());
+                store.Log(logger => logger.SettingsNotWatched(e, prefix.ToEscapedString()));
                 await Task.WhenAny(LongTimers.DelayAsync(RetryPause, store.Backend.Time, ending));
             }
         }
@@ -85,14 +90,15 @@ internal sealed class StoreConfigurationProvider(VigilStore store, Bytes prefix)
                 }
             }
 
-            Publish(ToSettings(pairs.Values), ending);
+            Publish(pairs.Values, ending);
         }
     }
 
-    private void Publish(Dictionary<string, string?> settings, CancellationToken ending)
+    private void Publish(IEnumerable<KeyValue> pairs, CancellationToken ending)
     {
         lock (_gate)
         {
+            var settings = ToSettings(pairs);
             if (ending.IsCancellationRequested || (settings.Count == Data.Count && settings.All(Data.Contains)))
             {
                 return;
@@ -108,7 +114,7 @@ internal sealed class StoreConfigurationProvider(VigilStore store, Bytes prefix)
         catch (AggregateException e)
         {
             // The watch continues, so that a bad value can be corrected while the service runs.
-            store.Logger.SettingsRejected(e, prefix.ToEscapedString());
+            store.Log(logger => logger.SettingsRejected(e, prefix.ToEscapedString()));
         }
     }
 
@@ -116,12 +122,23 @@ internal sealed class StoreConfigurationProvider(VigilStore store, Bytes prefix)
     private Dictionary<string, string?> ToSettings(IEnumerable<KeyValue> pairs)
     {
         var settings = new Dictionary<string, string?>(StringComparer.OrdinalIgnoreCase);
+        var skipped = new HashSet<(Bytes, long)>();
         foreach (var pair in pairs)
         {
-            var name = Bytes.Copy(pair.Key.Span[prefix.Length..]).ToString();
-            settings[name.TrimStart('/').Replace('/', ':')] = pair.Value.ToString();
+            var name = pair.Key.Span[prefix.Length..];
+            if (Utf8.IsValid(name) && Utf8.IsValid(pair.Value.Span))
+            {
+                // A value that was stored from a file can begin with a byte order mark.
+                settings[Encoding.UTF8.GetString(name).TrimStart('/').Replace('/', ':')] =
+                    Encoding.UTF8.GetString(pair.Value.Span).TrimStart('\uFEFF');
+            }
+            else if (skipped.Add((pair.Key, pair.ModRevision)) && !_skipped.Contains((pair.Key, pair.ModRevision)))
+            {
+                store.Log(logger => logger.SettingSkipped(pair.Key.ToEscapedString()));
+            }
         }
 
+        _skipped = skipped;
         return settings;
     }
 }

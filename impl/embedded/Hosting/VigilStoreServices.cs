@@ -40,7 +40,8 @@ public static class VigilStoreServices
     /// <returns>The same service collection, so that calls can be chained.</returns>
     /// <remarks>
     /// The store opens when the host starts, or when it is first resolved. If it can't be opened, the host fails to
-    /// start. The store uses the host's logging and metrics, and is disposed with the host.
+    /// start. The store uses the host's logging and metrics, and is disposed with the host. It replaces a store that
+    /// was added earlier, with a warning in the log.
     /// </remarks>
     public static IServiceCollection AddVigilStore(
         this IServiceCollection services, Func<IServiceProvider, Task<VigilStore>> open)
@@ -48,9 +49,8 @@ public static class VigilStoreServices
         ArgumentNullException.ThrowIfNull(open);
 
         // A container resolves synchronously. On the thread pool, the function can't need the thread that waits.
-        return services
-            .AddSingleton(provider => Attach(Task.Run(() => open(provider)).GetAwaiter().GetResult(), provider))
-            .AddHostedService<StoreStarter>();
+        return services.AddStarter()
+            .AddSingleton(provider => Attach(Task.Run(() => open(provider)).GetAwaiter().GetResult(), provider));
     }
 
     /// <summary>Adds an open store as the singleton <see cref="VigilStore"/>.</summary>
@@ -59,7 +59,7 @@ public static class VigilStoreServices
     /// <returns>The same service collection, so that calls can be chained.</returns>
     /// <remarks>When the host starts, the store begins to use the host's logging and metrics.</remarks>
     public static IServiceCollection AddVigilStore(this IServiceCollection services, VigilStore store) =>
-        services.AddSingleton(store).AddHostedService<StoreStarter>();
+        services.AddStarter().AddSingleton(store);
 
     /// <summary>Adds the keys with a prefix as configuration, which reloads whenever they change.</summary>
     /// <param name="builder">The configuration builder of the host.</param>
@@ -69,6 +69,7 @@ public static class VigilStoreServices
     /// <remarks>
     /// A slash or a colon in a key separates sections. The changes of one revision appear together. Building the
     /// configuration reads the keys, and throws if it can't. During a later outage, the last values stay in effect.
+    /// A key or a value that isn't UTF-8 is skipped and logged. A byte order mark is removed from a value.
     /// </remarks>
     public static IConfigurationBuilder AddVigilStore(
         this IConfigurationBuilder builder, VigilStore store, string prefix)
@@ -97,6 +98,17 @@ public static class VigilStoreServices
         TimeSpan? timeout = null) =>
         builder.AddCheck<StoreHealthCheck>(name, failureStatus, tags, timeout ?? HealthTimeout);
 
+    /// <summary>Prepares for the registration of a store, which must follow.</summary>
+    private static IServiceCollection AddStarter(this IServiceCollection services)
+    {
+        if (services.Any(static service => service.ServiceType == typeof(VigilStore) && !service.IsKeyedService))
+        {
+            services.AddSingleton(new Replacement());
+        }
+
+        return services.AddHostedService<StoreStarter>();
+    }
+
     private static VigilStore Attach(VigilStore store, IServiceProvider provider)
     {
         store.EnableTelemetry(
@@ -104,9 +116,21 @@ public static class VigilStoreServices
         return store;
     }
 
+    /// <summary>Marks services in which one store has replaced another.</summary>
+    private sealed class Replacement;
+
     private sealed class StoreStarter(VigilStore store, IServiceProvider provider) : IHostedService
     {
-        public Task StartAsync(CancellationToken cancellationToken) => Task.FromResult(Attach(store, provider));
+        public Task StartAsync(CancellationToken cancellationToken)
+        {
+            Attach(store, provider);
+            if (provider.GetService<Replacement>() is not null)
+            {
+                store.Log(static logger => logger.StoreReplaced());
+            }
+
+            return Task.CompletedTask;
+        }
 
         public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }

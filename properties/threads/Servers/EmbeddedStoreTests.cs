@@ -67,7 +67,7 @@ public sealed class EmbeddedStoreTests
     public Task Threads_can_hold_leases_and_enable_telemetry() => Concurrently.Test(CreateWithLease)
         .Operation(HoldAndReleaseAsync, "Hold")
         .Operation(store => store.EnableTelemetry(NullLoggerFactory.Instance, null))
-        .Operation(store => store.Logger.IsEnabled(LogLevel.Error), "Log")
+        .Operation(store => store.Log(static logger => logger.IsEnabled(LogLevel.Error)), "Log")
         .Operation(store => store.PutAsync("a", "x"))
         .Finally(store => store.DisposeAsync().AsTask())
         .WithMaxCalls(before: 1, perThread: 1, after: 0)

@@ -45,8 +45,10 @@ internal sealed class TelemetryTest(SimWorld world) : ILoggerFactory, ILogger, I
 
     private async Task UseAsync(VigilStore store, DiskImage disk)
     {
+        var isLogged = false;
+        store.Log(logger => isLogged = logger.IsEnabled(LogLevel.Debug));
         store.EnableTelemetry(this, this);
-        world.Check(store.Logger.IsEnabled(LogLevel.Debug), "The store doesn't use the logger of the application.");
+        world.Check(isLogged, "An early message hasn't reached the logger of the application.");
         var keys = world.Choose("keys", 4);
         for (var key = 0; key < keys; key++)
         {

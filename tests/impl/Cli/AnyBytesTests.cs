@@ -76,7 +76,7 @@ public sealed class AnyBytesTests : IDisposable
             "Permission of key u\u00ff is revoked from role r\n",
             await OkAsync("role", "revoke-permission", "r", U));
 
-        const string script = "val(\"u\u00ff\") = \"1\"\n\nput u\u00fd \"\\xfc\"\nget u\u00fd\n\n\n";
+        const string script = "val(\"u\\xff\") = \"1\"\n\nput \"u\\xfd\" \"\\xfc\"\nget \"u\\xfd\"\n\n\n";
         Assert.Equal(
             (0, "SUCCESS\n\nOK\n\nu\u00fd\n\u00fc\n", ""),
             await RunAsync(host, Encoding.Latin1.GetBytes(script), ["txn"]));

@@ -20,6 +20,7 @@ public sealed class TxnScriptTests
     [InlineData("\nput a \"C:\\dir\"\n", "invalid escape \\d", 2)]
     [InlineData("value(\"a\") = \"\\ud800\"\n", "invalid escape \\ud800", 1)]
     [InlineData("\nput a\nput b 1\n", "put command needs", 2)]
+    [InlineData("\ndel a c\n", "add --range", 2)]
     public void Input_that_would_be_lost_is_rejected_with_its_line(string input, string cause, int line)
     {
         var failure = Assert.Throws<CliException>(() => Read(input));
@@ -51,12 +52,21 @@ public sealed class TxnScriptTests
     }
 
     [Fact]
+    public void A_confirmed_range_is_deleted() => Assert.Equal(
+        "c", Assert.Single(Read("\ndel a c --range\n").Success).RequestDeleteRange.RangeEnd.ToStringUtf8());
+
+    [Fact]
+    public void Text_that_is_not_UTF_8_is_rejected_with_its_line() => Assert.Matches(
+        @"not UTF-8 in put b gr\\xfcn.*\(line 3\)",
+        Assert.Throws<CliException>(() => Read("\nput a 1\nput b gr\udcfcn\n")).Message);
+
+    [Fact]
     public void A_transaction_may_have_requests_for_its_failure_only() =>
         Assert.Single(Read("mod(\"a\") > \"0\"\n\n\nput a 1\n\n\n").Failure);
 
     private static Api.TxnRequest Read(string input)
     {
-        using var lines = new StringReader(input);
+        using var lines = new ByteLines(new MemoryStream(ByteText.ToBytes(input).ToByteArray()));
         var terminal = new Terminal(new MemoryStream("the rest"u8.ToArray()), Stream.Null, TextWriter.Null);
         return new TxnScript(lines, terminal, isInteractive: false).Read();
     }

@@ -97,7 +97,7 @@ public sealed class HostingTests : IDisposable
         using var listener = ChangeToken.OnChange(
             ((IConfiguration)configuration).GetReloadToken, () => configuration.GetValue<int>("Pool:Size"));
 
-        await store.PutAsync("app/Pool/Size", new byte[] { 0xFF });
+        await store.PutAsync("app/Pool/Size", "many");
         await WaitForAsync("SettingsRejected");
         await ChangeAsync(store, new PutOp("app/Pool/Size", "2"), new PutOp("app/pool:size", "3"));
         Assert.Equal("3", configuration["Pool:Size"]);
@@ -109,6 +109,32 @@ public sealed class HostingTests : IDisposable
         Assert.Null(configuration["Pool:Size"]);
         await ChangeAsync(store, new PutOp("app/Pool/Size", "4"));
         Assert.Equal("4", configuration["Pool:Size"]);
+    }
+
+    [Fact(Timeout = Hang.Milliseconds)]
+    public async Task A_setting_that_is_not_text_is_skipped_and_logged_once()
+    {
+        await using var store = VigilStore.CreateInMemory();
+        await store.PutAsync("Color", new byte[] { 0x67, 0xFC });
+        _builder.Configuration.AddVigilStore(store, "");
+        _builder.Services.AddVigilStore(store);
+        using var host = await StartAsync();
+
+        await ChangeAsync(store, new PutOp("Size", "\uFEFF7"), new PutOp("Name", Bytes.Copy([0xE9])));
+
+        Assert.Equal(("7", null), (_builder.Configuration["Size"], _builder.Configuration["Color"]));
+        _events.Writer.Complete();
+        Assert.Equal(["Opened", "SettingSkipped", "SettingSkipped"], await _events.Reader.ReadAllAsync().ToListAsync());
+    }
+
+    [Fact(Timeout = Hang.Milliseconds)]
+    public async Task A_second_store_replaces_the_first_with_a_warning()
+    {
+        await using var store = VigilStore.CreateInMemory();
+        _builder.Services.AddVigilStore(_folder.Path).AddVigilStore(store);
+        using var host = await StartAsync();
+        Assert.Same(store, host.Services.GetRequiredService<VigilStore>());
+        await WaitForAsync("StoreReplaced");
     }
 
     [Fact(Timeout = Hang.Milliseconds)]
