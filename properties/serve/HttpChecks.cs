@@ -110,8 +110,9 @@ internal sealed class HttpChecks(ServeCluster cluster, ServeMember member)
         Assert.Equal(HttpStatusCode.Forbidden, (await WithAsync("Origin", "https://other.example")).StatusCode);
         if (flags.Tls is null)
         {
-            Assert.Equal(flags.Has("host-whitelist"), (await WithAsync("Host", MemberFlags.Host)).IsSuccessStatusCode);
-            Assert.Equal(HttpStatusCode.MisdirectedRequest, (await WithAsync("Host", "other.example")).StatusCode);
+            Assert.Equal(flags.Has("host-whitelist"), (await FromPageAsync(MemberFlags.Host)).IsSuccessStatusCode);
+            Assert.Equal(HttpStatusCode.MisdirectedRequest, (await FromPageAsync("other.example")).StatusCode);
+            Assert.True((await WithAsync("Host", "other.example")).IsSuccessStatusCode);
         }
         else
         {
@@ -122,9 +123,12 @@ internal sealed class HttpChecks(ServeCluster cluster, ServeMember member)
         async Task<bool> IsSharedWithAsync(string origin) =>
             (await WithAsync("Origin", origin)).Headers.Contains("Access-Control-Allow-Origin");
 
-        Task<HttpResponseMessage> WithAsync(string header, string value)
+        Task<HttpResponseMessage> FromPageAsync(string host) => WithAsync("Host", host, $"http://{host}");
+
+        Task<HttpResponseMessage> WithAsync(string header, string value, params string[] origin)
         {
             var request = Post("kv/range", All);
+            request.Headers.Add("Origin", origin);
             request.Headers.Add(header, value);
             return http.SendAsync(request);
         }

@@ -151,14 +151,7 @@ internal static class ConfigFile
         string path, KeyValuePair<YamlNode, YamlNode> child, string flag, FlagNames names)
     {
         var value = TextOf(child.Value);
-        if (value.Length == 0 && flag == "--data-dir")
-        {
-            throw CliException.BadFlag(
-                $"{path}, line {child.Key.Start.Line}: data-dir has no value; specify a directory, or remove the line"
-                + " to use the default");
-        }
-
-        if (value.Length == 0 || names.Find(flag) is not { } known)
+        if ((value.Length == 0 && flag != "--data-dir") || names.Find(flag) is not { } known)
         {
             return [];
         }

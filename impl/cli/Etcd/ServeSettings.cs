@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using Fastenshtein;
 using Vigil.Cli.Serve;
 
 namespace Vigil.Cli.Etcd;
@@ -14,6 +15,11 @@ internal sealed class ServeSettings
     private const string ConfigFlag = "--config-file";
     private const string CountFlag = "--snapshot-count";
     private const string BytesFlag = "--snapshot-bytes";
+    private const string DirectoryFlag = "--data-dir";
+    private const string MemoryFlag = "--in-memory";
+
+    /// <summary>The most edits by which a variable differs from the one that it is taken to misspell.</summary>
+    private const int MaxTypos = 2;
 
     /// <summary>From here on --snapshot-bytes is usually reached before this number of entries.</summary>
     private const long MaxEntries = 1_000_000;
@@ -46,7 +52,9 @@ internal sealed class ServeSettings
         var file = (written.FindLast(IsConfig) ?? set.Find(IsConfig))?.Value;
         if (string.IsNullOrEmpty(file) || written.Exists(static given => given.Flag == "--version"))
         {
+            set.RemoveAll(variable => written.Exists(flag => settings.Excludes(flag, variable)));
             settings.Take([.. set, .. written]);
+            settings.RejectMisspelledProtection(variables);
             return settings;
         }
 
@@ -59,6 +67,14 @@ internal sealed class ServeSettings
         }
 
         settings.Take(ConfigFile.Read(file, names));
+        settings.RejectMisspelledProtection(variables);
+        if (settings._given.GetValueOrDefault(DirectoryFlag) is { Value: "" } empty)
+        {
+            // etcd's sample has such a line, but so does a template that has failed.
+            settings._given.Remove(DirectoryFlag);
+            settings._warnings.Add($"{empty.Place} has no value, so the member uses the default directory");
+        }
+
         if (ignored.Find(settings.IsLostProtection) is { } lost)
         {
             throw new CliException(
@@ -82,11 +98,40 @@ internal sealed class ServeSettings
 
     private static bool IsConfig(Given given) => given.Flag == ConfigFlag;
 
+    private static string VariableOf(string flag) => Prefix + Settings.NameOf(flag);
+
     private static bool IsNamed(string flag, string message)
     {
         var at = message.IndexOf(flag, StringComparison.Ordinal);
         var end = at + flag.Length;
         return at >= 0 && (end == message.Length || message[end] is not ('-' or (>= 'a' and <= 'z')));
+    }
+
+    /// <summary>Whether a flag contradicts a variable about keeping the data in memory or on a disk.</summary>
+    private bool Excludes(Given flag, Given variable) => flag.Flag == MemoryFlag
+        ? flag.Value == "true" && IsDurable(variable)
+        : variable.Flag == MemoryFlag && IsDurable(flag);
+
+    private bool IsDurable(Given given) => ServeClusterSyntax.DurableFlags.Contains(_names[given.Flag].Name);
+
+    /// <summary>Rejects an unknown variable that is close to that of a protection which the member lacks.</summary>
+    private void RejectMisspelledProtection(IReadOnlyDictionary<string, string> variables)
+    {
+        var unknown = variables.Where(static one => one.Value.Length > 0).Select(static one => one.Key)
+            .Where(static variable => variable.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase))
+            .Except(_names.All.Select(VariableOf));
+        foreach (var variable in unknown.Order(StringComparer.Ordinal))
+        {
+            var (typos, flag) = ServeHelp.Protecting
+                .Select(flag => (Typos: Levenshtein.Distance(Settings.NameOf(variable), VariableOf(flag)), Flag: flag))
+                .MinBy(static match => match.Typos);
+            if (typos <= MaxTypos && _given.GetValueOrDefault(flag) is not { Value.Length: > 0 })
+            {
+                throw CliException.BadFlag(
+                    $"{variable} is unknown, so the member would run without {flag}: rename the variable to"
+                    + $" {VariableOf(flag)}, or remove it");
+            }
+        }
     }
 
     /// <summary>Whether an ignored setting asks for a protection that the effective settings lack.</summary>
@@ -106,7 +151,7 @@ internal sealed class ServeSettings
     private IEnumerable<Given> ReadVariables(IReadOnlyDictionary<string, string> variables)
     {
         var flags = _names.All.Where(name => name[0] == '-')
-            .ToDictionary(name => Prefix + Settings.NameOf(name), StringComparer.Ordinal);
+            .ToDictionary(VariableOf, StringComparer.Ordinal);
         var unknown = new List<string>();
         foreach (var (variable, value) in variables.OrderBy(pair => pair.Key, StringComparer.Ordinal))
         {

@@ -90,6 +90,9 @@ internal sealed class ServeClusterSyntax
             + " permanently lost",
     };
 
+    /// <summary>The flags that contradict <c>--in-memory</c>.</summary>
+    public static IEnumerable<string> DurableFlags => new ServeClusterSyntax().All.Select(static option => option.Name);
+
     private IEnumerable<Option> All =>
     [
         _dataDir, _peerUrls, _advertise, _initial, _state, _token, _secret, _heartbeat, _election, _entries, _bytes,

@@ -20,14 +20,14 @@ public enum InitialClusterState
 public sealed record ClusterOptions
 {
     /// <summary>
-    /// Gets or sets the URLs on which the member listens for other members. The default is
+    /// Gets or sets the URLs on which the member listens for other members. The default is an empty list, which means
     /// <c>http://127.0.0.1:2380</c>.
     /// </summary>
     /// <remarks>
     /// The URLs have the same format as <see cref="VigilServerOptions.ListenClientUrls"/>, except that Unix domain
-    /// sockets are not allowed. At least one URL is required. Either all URLs or none must use <c>https</c>.
+    /// sockets are not allowed. Either all URLs or none must use <c>https</c>.
     /// </remarks>
-    public IReadOnlyList<string> ListenPeerUrls { get; set; } = ["http://127.0.0.1:2380"];
+    public IReadOnlyList<string> ListenPeerUrls { get; set; } = [];
 
     /// <summary>
     /// Gets or sets the URLs at which other members reach this member, or <see langword="null"/> to use
@@ -159,6 +159,9 @@ public sealed record ClusterOptions
     /// members can catch up. The default is 5,000, and the minimum is 0.
     /// </summary>
     public int KeepEntries { get; set; } = 5000;
+
+    /// <inheritdoc cref="VigilServerOptions.ClientUrls"/>
+    internal IReadOnlyList<string> PeerUrls => ListenPeerUrls is [] ? ["http://127.0.0.1:2380"] : ListenPeerUrls;
 
     /// <summary>Returns why the member must not serve peers at an address beyond loopback; null if it may.</summary>
     internal string? FindOpenPeers(string address) =>

@@ -93,7 +93,7 @@ internal sealed class DurableMember : IDisposable
             var query = new PeerQuery(ConnectorOf(queryChannels, secret, time, entropy), time, timeLimit);
             var firstStart = new FirstStart(
                 options.Name,
-                options.Cluster.AdvertisePeerUrls ?? options.Cluster.ListenPeerUrls,
+                options.Cluster.AdvertisePeerUrls ?? options.Cluster.PeerUrls,
                 options.Cluster.InitialCluster,
                 options.Cluster.InitialClusterToken,
                 query);
@@ -192,8 +192,8 @@ internal sealed class DurableMember : IDisposable
         {
             Name = options.Name,
             EtcdVersion = options.EtcdVersion,
-            ClientUrls = options.AdvertiseClientUrls ?? options.ListenClientUrls,
-            PeerUrls = options.Cluster.AdvertisePeerUrls ?? options.Cluster.ListenPeerUrls,
+            ClientUrls = options.AdvertiseClientUrls ?? options.ClientUrls,
+            PeerUrls = options.Cluster.AdvertisePeerUrls ?? options.Cluster.PeerUrls,
         };
 
     private static NodeOptions NodeOptionsOf(ClusterOptions cluster) => new()

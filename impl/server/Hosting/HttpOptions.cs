@@ -21,11 +21,11 @@ public sealed record HttpOptions
     public IReadOnlyList<string> ListenMetricsUrls { get; set; } = [];
 
     /// <summary>
-    /// Gets or sets additional host names, without ports, that unencrypted HTTP/1.1 requests are allowed to address.
+    /// Gets or sets additional host names, without ports, that unencrypted requests from a browser can use.
     /// </summary>
     /// <remarks>
     /// IP addresses, <c>localhost</c> and the hosts of the advertised URLs are always allowed. Other names are
-    /// rejected, which protects against DNS rebinding attacks from a browser. <c>*</c> allows all host names.
+    /// rejected if the request has an <c>Origin</c>, which prevents DNS rebinding. <c>*</c> allows all host names.
     /// </remarks>
     public IReadOnlyList<string> HostWhitelist { get; set; } = [];
 

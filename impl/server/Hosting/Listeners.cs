@@ -23,27 +23,19 @@ internal sealed class Listeners
     public Listeners(VigilServerOptions options)
     {
         _http = options.Http;
-        Clients = Parse("--listen-client-urls", options.ListenClientUrls);
+        Clients = Parse("--listen-client-urls", options.ClientUrls);
         Http = Parse("--listen-client-http-urls", options.Http.ListenClientHttpUrls);
         Metrics = Parse("--listen-metrics-urls", options.Http.ListenMetricsUrls);
-        Peers = options.DataDir is null ? [] : Parse("--listen-peer-urls", options.Cluster.ListenPeerUrls);
+        Peers = options.DataDir is null ? [] : Parse("--listen-peer-urls", options.Cluster.PeerUrls);
         if (Peers.Select(peer => peer.IsSecure).Distinct().Count() > 1)
         {
             throw new StartException(
-                $"--listen-peer-urls mixes http and https, {string.Join(", ", options.Cluster.ListenPeerUrls)}: a peer"
+                $"--listen-peer-urls mixes http and https, {string.Join(", ", options.Cluster.PeerUrls)}: a peer"
                 + " rejected over https could still connect over http; use https for all");
         }
 
         CheckProtection(options.Tls, "--", [.. Clients, .. Http], Metrics);
         CheckProtection(options.Cluster.Tls, "--peer-", Peers, []);
-        if ((options.Tls is { RestrictsEncryption: true } || options.Cluster.Tls is { RestrictsEncryption: true })
-            && !All.Any(static url => url.IsSecure))
-        {
-            throw new StartException(
-                "--cipher-suites, --tls-min-version and --tls-max-version have no effect, because no URL uses TLS: use"
-                + " https URLs, or omit these flags");
-        }
-
         _clientTls = TlsOf(options.Tls, "--", [.. Clients, .. Http, .. Metrics]);
         _peerTls = TlsOf(options.Cluster.Tls, "--peer-", Peers);
         Warnings = [.. WarningsOf(options)];
@@ -182,6 +174,13 @@ internal sealed class Listeners
         foreach (var term in new[] { _clientTls?.TakeWarning(), _peerTls?.TakeWarning() }.OfType<string>().Distinct())
         {
             yield return term;
+        }
+
+        if ((options.Tls is { RestrictsEncryption: true } || options.Cluster.Tls is { RestrictsEncryption: true })
+            && !All.Any(static url => url.IsSecure))
+        {
+            yield return "--cipher-suites, --tls-min-version and --tls-max-version have no effect, because no URL uses"
+                + " TLS: use https URLs, or omit these flags.";
         }
 
         var open = Clients.Concat(Http).Where(url => !url.IsSecure).Select(url => url.Url).ToList();

@@ -104,7 +104,7 @@ internal sealed partial class VigilMember(
         {
             Name = set.Name,
             EtcdVersion = set.EtcdVersion,
-            ClientUrls = set.AdvertiseClientUrls ?? set.ListenClientUrls,
+            ClientUrls = set.AdvertiseClientUrls ?? set.ClientUrls,
         };
         var store = new WatchableStore(memory.Plan.Limit(set.Store) with { TxnOpsMax = int.MaxValue });
         _assembly = new MemberAssembly(

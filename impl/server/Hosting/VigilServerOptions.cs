@@ -8,14 +8,15 @@ namespace Vigil.Server.Hosting;
 public sealed record VigilServerOptions
 {
     /// <summary>
-    /// Gets or sets the URLs on which the server listens for clients. The default is <c>http://127.0.0.1:2379</c>.
+    /// Gets or sets the URLs on which the server listens for clients. The default is an empty list, which means
+    /// <c>http://127.0.0.1:2379</c>.
     /// </summary>
     /// <remarks>
-    /// At least one URL is required. A URL consists of the scheme <c>http</c> or <c>https</c>, an IP address or
-    /// <c>localhost</c>, and a port. With an IP address, port 0 selects a free port. For a Unix domain socket, use
-    /// <c>unix://</c>, or <c>unixs://</c> for TLS, followed by the socket's path.
+    /// A URL consists of the scheme <c>http</c> or <c>https</c>, an IP address or <c>localhost</c>, and a port. With an
+    /// IP address, port 0 selects a free port. For a Unix domain socket, use <c>unix://</c>, or <c>unixs://</c> for
+    /// TLS, followed by the socket's path.
     /// </remarks>
-    public IReadOnlyList<string> ListenClientUrls { get; set; } = ["http://127.0.0.1:2379"];
+    public IReadOnlyList<string> ListenClientUrls { get; set; } = [];
 
     /// <summary>
     /// Gets or sets the URLs that the server advertises to clients, or <see langword="null"/> to use
@@ -98,4 +99,7 @@ public sealed record VigilServerOptions
     /// <summary>Gets or sets a delegate that configures logging, or <see langword="null"/> for no logging.</summary>
     /// <remarks>Clients receive errors whether or not logging is configured.</remarks>
     public Action<ILoggingBuilder>? Logging { get; set; }
+
+    /// <summary>The URLs to listen on. The default applies late, because binding appends to a list.</summary>
+    internal IReadOnlyList<string> ClientUrls => ListenClientUrls is [] ? ["http://127.0.0.1:2379"] : ListenClientUrls;
 }

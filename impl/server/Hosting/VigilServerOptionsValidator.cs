@@ -10,7 +10,6 @@ internal sealed class VigilServerOptionsValidator : IValidateOptions<VigilServer
     {
         var checks = new Checks();
         checks.HasStorage(options);
-        checks.AtLeast(1, options.ListenClientUrls.Count);
         checks.AtLeast(1, options.Name.Length);
         checks.AtLeast(1, options.Store.TxnOpsMax);
         checks.AtLeast(1, options.Store.BufferEventsMax);
@@ -26,7 +25,6 @@ internal sealed class VigilServerOptionsValidator : IValidateOptions<VigilServer
         checks.AtLeast(1, options.Limits.WatchStreamsMax);
         checks.AtLeast(1, options.Limits.WatchesPerStreamMax);
         checks.AtLeast(1, options.Limits.UnreadAnswersMax);
-        checks.AtLeast(1, options.Cluster.ListenPeerUrls.Count);
         checks.AtLeast(1, options.Cluster.SnapshotAfterBytes);
         checks.AtLeast(1, options.Cluster.SnapshotAfterEntries ?? 1);
         checks.AtLeast(0, options.Cluster.KeepEntries);

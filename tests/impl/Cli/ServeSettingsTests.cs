@@ -38,6 +38,31 @@ public sealed class ServeSettingsTests : IDisposable
         Assert.Equal("a", ServeReading.Of("--name a", "ETCD_NAME=b").Options.Name);
         Assert.Equal("default", ServeReading.Of("", "ETCD_NAME=").Options.Name);
         Assert.Empty(ServeReading.Of("--wal-dir= --pre-vote", "ETCD_WAL_DIR=/x\nETCD_PRE_VOTE=false").Warnings);
+        Assert.True(ServeReading.Of("--in-memory", "ETCD_DATA_DIR=/x\nETCD_SNAPSHOT_COUNT=5").Options.InMemory);
+        Assert.False(ServeReading.Of("--data-dir /x", "ETCD_IN_MEMORY=true").Options.InMemory);
+        Assert.EndsWith("x", ServeReading.Of("--in-memory=false", "ETCD_DATA_DIR=/x").Options.DataDir);
+    }
+
+    [Theory]
+    [InlineData("ETCD_TRUSTED_CA_FLIE=a", "ETCD_TRUSTED_CA_FILE")]
+    [InlineData("etcd_client_cert_auth=true", "ETCD_CLIENT_CERT_AUTH")]
+    [InlineData("ETCD_PEER_CRLFILE=a", "ETCD_PEER_CRL_FILE")]
+    [InlineData("ETCD_CERTFILE=a\nETCD_CERT_FILE=a", null)]
+    [InlineData("ETCD_SERVICE_HOST=a\nETCD_PORT=1\nETCD_CONF_FILE=a\nETCD_NMAE=a", null)]
+    public void A_misspelled_variable_does_not_drop_a_protection(string variables, string? meant)
+    {
+        var failure = Record.Exception(() => ServeReading.Of("", variables));
+        Assert.Equal(meant, failure?.Message.Split("rename the variable to ")[1].Split(',')[0]);
+    }
+
+    [Theory]
+    [InlineData("name: a\ndata-dir:")]
+    [InlineData("name: a\ndata-dir: ''")]
+    public void An_empty_directory_in_a_configuration_file_is_the_default(string yaml)
+    {
+        var (options, warnings) = ServeReading.Of($"--config-file {Write(yaml)}");
+        Assert.Equal("a.etcd", Path.GetFileName(options.DataDir));
+        Assert.StartsWith("--data-dir (line 2 of", Assert.Single(warnings), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -78,8 +103,6 @@ public sealed class ServeSettingsTests : IDisposable
     [InlineData("{}", "has no settings")]
     [InlineData("---\n", "is not a valid --config-file")]
     [InlineData("name: a\npeer-transport-security:\n\tcert-file: a", "line 3: it is indented with a tab")]
-    [InlineData("name: a\ndata-dir:", "line 2: data-dir has no value")]
-    [InlineData("data-dir: ''", "line 1: data-dir has no value")]
     [InlineData("name:\u00a0a", "line 1: a no-break space follows its key")]
     [InlineData("name: a\ndata-dir:\u00a0/x\nauto-tls: off", "line 2: a no-break space follows its key")]
     [InlineData("```yaml\nname: a\n```", "line 1: it is a Markdown code fence")]

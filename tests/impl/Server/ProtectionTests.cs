@@ -3,6 +3,7 @@ using Grpc.Core;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Vigil.Server.Hosting;
@@ -31,8 +32,6 @@ public sealed class ProtectionTests
     [InlineData($"{Https} --trusted-ca-file=a --listen-client-http-urls=http://[::1]:0", "-http-urls has http://")]
     [InlineData("--cert-file=c --key-file=k", "--listen-client-urls has only unencrypted URLs")]
     [InlineData("--auto-tls", "--listen-client-urls has only unencrypted URLs")]
-    [InlineData("--tls-min-version=TLS1.3", "no URL uses TLS")]
-    [InlineData("--cipher-suites=TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256", "no URL uses TLS")]
     [InlineData($"{Https} --client-cert-auth", "need --trusted-ca-file")]
     [InlineData($"{Https} --client-crl-file=r", "need --trusted-ca-file")]
     [InlineData($"{Https} --client-cert-allowed-cn=n", "need --trusted-ca-file")]
@@ -75,6 +74,26 @@ public sealed class ProtectionTests
 
         Assert.Equal(isAccepted, result.Succeeded);
         Assert.True(isAccepted || result.FailureMessage!.Contains("give all members --peer-secret-file"));
+    }
+
+    /// <summary>etcd's sample configuration has cipher suites and only http URLs.</summary>
+    [Theory]
+    [InlineData("--tls-min-version=TLS1.3")]
+    [InlineData("--cipher-suites=TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256")]
+    public void A_limit_on_unused_encryption_causes_a_warning(string flags) =>
+        Assert.Contains("no URL uses TLS", Assert.Single(new Listeners(ServeReading.Of(flags).Options).Warnings));
+
+    [Fact]
+    public void Configured_URLs_replace_the_unencrypted_defaults()
+    {
+        var options = new VigilServerOptions { DataDir = "data" };
+        Assert.Equal(["http://127.0.0.1:2379", "http://127.0.0.1:2380"], new Listeners(options).All.Select(u => u.Url));
+
+        new ConfigurationBuilder()
+            .AddCommandLine(["ListenClientUrls:0=http://[::1]:1", "Cluster:ListenPeerUrls:0=http://[::1]:2"])
+            .Build().Bind(options);
+
+        Assert.Equal(["http://[::1]:1", "http://[::1]:2"], new Listeners(options).All.Select(url => url.Url));
     }
 
     /// <summary>The listener is only configured, and never bound.</summary>

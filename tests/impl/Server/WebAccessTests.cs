@@ -19,9 +19,9 @@ public sealed class WebAccessTests
     [InlineData(null, "https://page.example", HttpStatusCode.Forbidden)]
     [InlineData(null, "null", HttpStatusCode.Forbidden)]
     [InlineData("localhost:2379", "http://localhost:8080", HttpStatusCode.Forbidden)]
-    [InlineData("page.example", null, HttpStatusCode.MisdirectedRequest)]
+    [InlineData("vigil:2379", null, HttpStatusCode.OK)]
     [InlineData("page.example:2379", "http://page.example:2379", HttpStatusCode.MisdirectedRequest)]
-    [InlineData("127.0.0.1.page.example", null, HttpStatusCode.MisdirectedRequest)]
+    [InlineData("127.0.0.1.page.example", "http://127.0.0.1.page.example", HttpStatusCode.MisdirectedRequest)]
     public async Task Only_known_hosts_and_the_same_origin_are_served(string? host, string? origin, HttpStatusCode code)
     {
         var metrics = $"http://127.0.0.1:{Ports.Next()}";

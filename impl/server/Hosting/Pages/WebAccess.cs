@@ -8,6 +8,8 @@ namespace Vigil.Server.Hosting.Pages;
 /// <remarks>
 /// A browser sends simple requests and opens WebSockets for a page of any origin, so the server must check the origin.
 /// A page can also make its own host name resolve to this server (DNS rebinding), so the server must check the host.
+/// Only POST requests and WebSockets reach data, and a browser sends an origin with both. A request without an origin
+/// can therefore use any host name, such as the name of a service.
 /// </remarks>
 internal sealed class WebAccess(VigilServerOptions options)
 {
@@ -20,14 +22,15 @@ internal sealed class WebAccess(VigilServerOptions options)
         [
             "localhost",
             .. options.Http.HostWhitelist,
-            .. HostsOf(options.AdvertiseClientUrls ?? options.ListenClientUrls),
+            .. HostsOf(options.AdvertiseClientUrls ?? []),
             .. HostsOf(options.Cluster.AdvertisePeerUrls ?? []),
         ],
         StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Refuses requests from other origins and for unknown hosts.</summary>
     public RequestDelegate Guard(RequestDelegate serve) => http =>
-        !HasKnownHost(http.Request) ? HttpAnswers.WriteAsync(
+        http.Request.Headers.Origin.Count == 0 ? serve(http)
+        : !HasKnownHost(http.Request) ? HttpAnswers.WriteAsync(
             http,
             StatusCodes.Status421MisdirectedRequest,
             $"This server does not know the host name {http.Request.Host.Host}: add the name to --host-whitelist, or"
@@ -57,13 +60,9 @@ internal sealed class WebAccess(VigilServerOptions options)
         urls.Select(static url => Uri.TryCreate(url, UriKind.Absolute, out var uri) ? uri.IdnHost : null)
             .OfType<string>();
 
-    /// <remarks>
-    /// With TLS, the browser checks the name against the certificate. Browsers don't use HTTP/2 without TLS, so gRPC
-    /// clients can use any name. A gRPC-Web middleware reports its requests as HTTP/2, but these have an origin.
-    /// </remarks>
+    /// <remarks>With TLS, the browser checks the name against the certificate.</remarks>
     private bool HasKnownHost(HttpRequest request) =>
         request.IsHttps
-        || (HttpProtocol.IsHttp2(request.Protocol) && request.Headers.Origin.Count == 0)
         || !request.Host.HasValue
         || _hosts.Contains(All)
         || _hosts.Contains(request.Host.Host)
@@ -71,8 +70,7 @@ internal sealed class WebAccess(VigilServerOptions options)
 
     /// <remarks>The scheme isn't compared, because a proxy in front of the server can terminate TLS.</remarks>
     private bool HasAllowedOrigin(HttpRequest request) =>
-        request.Headers.Origin.Count == 0
-        || _origins.Contains(All)
+        _origins.Contains(All)
         || (request.Headers.Origin is [{ } origin]
             && (_origins.Contains(origin)
                 || (origin.Split("://", 2) is [_, var authority]
