@@ -181,6 +181,7 @@ public sealed class PagesTests : IAsyncLifetime
         {
             using var request = new HttpRequestMessage(HttpMethod.Get, $"{(hasOwnPlace ? http : Url)}/health");
             request.Headers.Host = host;
+            request.Headers.Add("Origin", $"http://{host}");
             using var answer = await _http.SendAsync(request, _timeout.Token);
             Assert.Equal(status, answer.StatusCode);
         }
