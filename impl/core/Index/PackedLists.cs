@@ -60,7 +60,7 @@ internal sealed class PackedLists<T>
     {
         var (start, oldLength) = _extents[slot];
         var newLength = oldLength + items.Length;
-        if (oldLength > _maxPackedLength && newLength <= _ownArrays[slot].Length)
+        if (oldLength > _maxPackedLength && start + newLength <= _ownArrays[slot].Length)
         {
             _extents[slot].Length = newLength;
         }
@@ -82,6 +82,13 @@ internal sealed class PackedLists<T>
     public void RemoveFirst(int slot, int count)
     {
         var kept = this[slot][count..];
+        if (kept.Length > _maxPackedLength && kept.Length > _ownArrays[slot].Length / 2)
+        {
+            // Copying a long list at each step would take quadratic time.
+            _extents[slot] = (_extents[slot].Start + count, kept.Length);
+            return;
+        }
+
         Move(slot, kept, kept.Length);
         if (_shared.Length > 2 * CapacityFor(PackedItems))
         {

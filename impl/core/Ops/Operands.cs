@@ -4,7 +4,8 @@ namespace Vigil.Core;
 /// Reads the values that decide what one request does, before it is executed and outside the store's lock: those that
 /// it compares, and those that a put keeps. Not thread-safe.
 /// </summary>
-/// <param name="maxNoted">The number of noted versions from which on further comparisons wait for a round.</param>
+/// <remarks>Its memory depends on the size of the request, and not on the number of keys that it compares.</remarks>
+/// <param name="maxNoted">The most versions that one comparison notes in a round, and that stop further ones.</param>
 /// <param name="compares">The expected number of comparisons.</param>
 internal sealed class Operands(int maxNoted, int compares)
 {
@@ -19,6 +20,9 @@ internal sealed class Operands(int maxNoted, int compares)
 
     /// <summary>The values that are yet to be read; without a comparison, they are kept.</summary>
     private readonly List<(IndexEntry Entry, Comparison? Comparison)> _missing = new(compares);
+
+    /// <summary>The comparison with more versions than a round may note, and its remaining keys; null for none.</summary>
+    private (Comparison Comparison, KeyRange Range)? _unfinished;
 
     /// <summary>Whether values were noted, so that what was decided since is not certain.</summary>
     public bool AreMissing => _missing.Count > 0;
@@ -37,16 +41,27 @@ internal sealed class Operands(int maxNoted, int compares)
 
         // Each round visits the whole request, so the total stays linear only if a round reads as many values.
         var operands = new Operands(Math.Max(MinNoted, CountElements(op)), (op as TxnOp)?.Compares.Count ?? 0);
-        do
+        while (true)
         {
+            var unfinished = operands._unfinished;
+            operands._unfinished = null;
             using (storeLock.Enter())
             {
-                mvcc.Writes.FindOperands(op, operands);
+                if (unfinished is ({ FailedAt: null } comparison, var rest))
+                {
+                    operands.NoteRound(comparison, mvcc.Writes.FindLive(rest));
+                }
+                else
+                {
+                    mvcc.Writes.FindOperands(op, operands);
+                }
+            }
+
+            if (!operands.ReadMissing() && unfinished is null)
+            {
+                return operands;
             }
         }
-        while (operands.ReadMissing());
-
-        return operands;
     }
 
     /// <summary>Notes the versions for a comparison of values, unless they were read.</summary>
@@ -60,7 +75,7 @@ internal sealed class Operands(int maxNoted, int compares)
         {
             var before = _missing.Count;
             _compared[compare] = comparison = new Comparison(compare, revision);
-            _missing.AddRange(live.Select(entry => (entry, (Comparison?)comparison)));
+            NoteRound(comparison, live);
             comparison.IsEmpty = _missing.Count == before;
         }
 
@@ -99,6 +114,21 @@ internal sealed class Operands(int maxNoted, int compares)
         ? 1 + txn.Compares.Count + txn.Success.Sum(CountElements) + txn.Failure.Sum(CountElements)
         : 1;
 
+    private void NoteRound(Comparison comparison, IEnumerable<IndexEntry> live)
+    {
+        var left = maxNoted;
+        foreach (var entry in live)
+        {
+            if (left-- == 0)
+            {
+                _unfinished = (comparison, comparison.Compare.Range with { Key = entry.Key });
+                return;
+            }
+
+            _missing.Add((entry, comparison));
+        }
+    }
+
     /// <returns>Whether any were missing.</returns>
     private bool ReadMissing()
     {
@@ -111,7 +141,7 @@ internal sealed class Operands(int maxNoted, int compares)
                 {
                     _kept[entry.Version.Revision] = reader.CopyValue(entry);
                 }
-                else if (comparison.FailedAt is null && !comparison.Compare.HoldsFor(reader.Read(entry)))
+                else if (comparison.FailedAt is null && !comparison.Compare.HoldsFor(entry.With(reader.Borrow(entry))))
                 {
                     comparison.FailedAt = entry.Key;
                 }

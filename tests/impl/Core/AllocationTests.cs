@@ -26,6 +26,45 @@ public sealed class AllocationTests
         AssertEach(180, Keys, () => Assert.Equal(Keys, _store.Range(new(All), new AnyMemory()).Value.Kvs.Count));
     }
 
+    /// <summary>Only the pair that is compared is allocated, and no list of all versions.</summary>
+    [Theory]
+    [InlineData(null)]
+    [InlineData("key/00000")]
+    [InlineData("key/01024")]
+    [InlineData("key/19999")]
+    public void A_comparison_of_many_values_needs_no_memory_for_each_key(string? different)
+    {
+        const int Compared = 20_000;
+        for (var i = 0; i < Compared; i++)
+        {
+            _store.Put(new PutOp($"key/{i:d5}", $"key/{i:d5}" == different ? "other" : "done"));
+        }
+
+        var compare = new Compare(All, CompareTarget.Value, CompareResult.Equal) { Value = "done" };
+        var request = new TxnOp([compare], [new PutOp("all", "done")], []);
+        AssertEach(110, Compared, () => Assert.Equal(different is null, _store.Txn(request).Value.Succeeded));
+    }
+
+    [Fact]
+    public void Compacting_the_history_of_one_key_in_steps_does_not_copy_it_at_each_step()
+    {
+        const int Versions = 20_000;
+        for (var i = 0; i < Versions; i++)
+        {
+            _store.Put(new PutOp("key", ""));
+        }
+
+        AssertEach(200, Versions, () =>
+        {
+            for (var revision = 20; revision <= Versions; revision += 20)
+            {
+                _store.Compact(revision);
+                Assert.False(_store.Scrub(Versions));
+                Assert.Equal(revision - 1, _store.Range(new("key") { Revision = revision }).Value.Kvs[0].Version);
+            }
+        });
+    }
+
     [Fact]
     public void A_delivery_to_one_of_many_watchers_allocates_nothing()
     {
