@@ -1,3 +1,4 @@
+using System.Numerics;
 using Vigil.Seams;
 
 namespace Vigil.Storage;
@@ -12,7 +13,14 @@ internal sealed class DiskSpace(
     private static readonly int[] FullErrors =
         [28, 122, 69, unchecked((int)0x80070070), unchecked((int)0x80070027)];
 
-    private volatile bool _hasReserve;
+    /// <summary>Twice the size of a lease's revocation in the WAL, because only snapshots count the leases.</summary>
+    private const int LeaseBytes = 128;
+
+    /// <summary>The size of the reserve file; 0 if there is none.</summary>
+    private long _fileBytes;
+
+    /// <summary>The size that the leases require of the reserve file.</summary>
+    private long _leaseBytes;
 
     /// <summary>The latest change or use of the reserve file. The next change waits for it.</summary>
     private Task _lastChange = Task.CompletedTask;
@@ -23,13 +31,14 @@ internal sealed class DiskSpace(
     public long FreeBytes => read().Free;
 
     /// <summary>The free bytes if the reserve file is deleted, without <see cref="MarginBytes"/>.</summary>
-    public long UsableBytes => FreeBytes + (_hasReserve ? ReserveBytes : 0) - MarginBytes;
+    public long UsableBytes => FreeBytes + Volatile.Read(ref _fileBytes) - MarginBytes;
 
     /// <summary>The largest WAL segment or snapshot interval that suits the disk.</summary>
     public long StepBytes => Math.Max(MarginBytes, TotalBytes / 32);
 
-    /// <summary>The size of the reserve file.</summary>
-    public long ReserveBytes => Math.Max(4 * MarginBytes, Math.Min(options.FillBytes, 2 * StepBytes));
+    /// <summary>The size that the reserve file should have.</summary>
+    public long ReserveBytes => Math.Max(
+        Math.Max(4 * MarginBytes, Math.Min(options.FillBytes, 2 * StepBytes)), Volatile.Read(ref _leaseBytes));
 
     /// <summary>Room for file headers, a few WAL batches, and rounding to blocks.</summary>
     public long MarginBytes => Math.Max(4 * SegmentHeader.SectorBytes, options.FillBytes / 32);
@@ -42,7 +51,18 @@ internal sealed class DiskSpace(
         && ((failure is IOException && FullErrors.Contains(failure.HResult)) || IsFull(failure.InnerException));
 
     /// <summary>Finds the reserve file of an earlier process.</summary>
-    public async ValueTask OpenAsync() => _hasReserve = (await disk.ListAsync()).Contains(FileNames.Reserve);
+    public async ValueTask OpenAsync()
+    {
+        if ((await disk.ListAsync()).Contains(FileNames.Reserve))
+        {
+            using var file = await disk.OpenAsync(FileNames.Reserve, create: false);
+            _leaseBytes = _fileBytes = file.Length;
+        }
+    }
+
+    /// <summary>Sizes the next reserve file so that all leases can expire, as they may in a closed store.</summary>
+    public void SetAsideFor(int leases) =>
+        Volatile.Write(ref _leaseBytes, (long)BitOperations.RoundUpToPowerOf2((ulong)leases * LeaseBytes));
 
     /// <summary>Writes files if they fit, and deletes the reserve file first if they need its space.</summary>
     /// <param name="bytes">The total size of the files.</param>
@@ -68,7 +88,7 @@ internal sealed class DiskSpace(
     /// <remarks>The space is free when this call completes, even if a concurrent call has begun the deletion.</remarks>
     public ValueTask ReleaseAsync() => ChangeAsync(DeleteReserveAsync);
 
-    /// <summary>Writes the reserve file, if it is missing and there is space.</summary>
+    /// <summary>Writes the reserve file, if it is missing or has another size, and there is space.</summary>
     public ValueTask RestoreAsync() => ChangeAsync(WriteReserveAsync);
 
     private async ValueTask ChangeAsync(Func<ValueTask> change)
@@ -87,9 +107,8 @@ internal sealed class DiskSpace(
 
     private async ValueTask DeleteReserveAsync()
     {
-        if (_hasReserve)
+        if (Interlocked.Exchange(ref _fileBytes, 0) > 0)
         {
-            _hasReserve = false;
             await disk.DeleteAsync(FileNames.Reserve);
             await atomicWriter.SyncNamesAsync();
         }
@@ -97,15 +116,16 @@ internal sealed class DiskSpace(
 
     private async ValueTask WriteReserveAsync()
     {
-        if (_hasReserve || FreeBytes < 2 * ReserveBytes)
+        var bytes = ReserveBytes;
+        if (_fileBytes == bytes || FreeBytes < 2 * bytes)
         {
             return;
         }
 
         try
         {
-            await atomicWriter.WriteAsync(FileNames.Reserve, SegmentWriter.ZerosOf(ReserveBytes, options.Scale));
-            _hasReserve = true;
+            await atomicWriter.WriteAsync(FileNames.Reserve, SegmentWriter.ZerosOf(bytes, options.Scale));
+            Volatile.Write(ref _fileBytes, bytes);
         }
         catch (IOException e) when (IsFull(e))
         {

@@ -46,6 +46,7 @@ internal sealed class FullStoreTest
             () => _store.RunAsync(store => _store.BackUpAsync(() => CompactAsync(store))),
             ShareDiskAsync,
         ];
+        await (_limits.DiskBytes == 60 * Unit && _random.Chance("has leases", 30) ? LeaseAsync() : Task.CompletedTask);
         await _store.RunAsync(FillAsync);
         foreach (var _ in _world.Repeat("run", _random.Below("runs", 4)))
         {
@@ -117,6 +118,27 @@ internal sealed class FullStoreTest
             await DeleteSomeAsync(store);
         });
         SetCapacity(_limits.DiskBytes);
+    }
+
+    /// <summary>A store with many leases opens on a disk that was filled meanwhile, also if they have expired.</summary>
+    private async Task LeaseAsync()
+    {
+        var (leases, ttl) = (_random.OneOf("leases", [250, 100]), TimeSpan.FromSeconds(_random.OneOf("TTL", [999, 9])));
+        await _store.RunAsync(async store =>
+        {
+            for (var granted = 0; granted < leases; granted += 25)
+            {
+                await Task.WhenAll(Enumerable.Range(0, 25).Select(_ => store.GrantLeaseAsync(ttl)));
+            }
+        });
+        await _store.RunAsync(static _ => Task.CompletedTask);
+        SetCapacity(App.Disk.UsedBytes);
+        await _world.Delay(TimeSpan.FromSeconds(10));
+        await _store.RunAsync(static _ => Task.CompletedTask);
+        await _store.RunAsync(static _ => Task.CompletedTask);
+        SetCapacity(_limits.DiskBytes);
+        await _store.RunAsync(static async store =>
+            await Task.WhenAll((await store.ListLeasesAsync()).Select(lease => store.RevokeLeaseAsync(lease))));
     }
 
     private async Task RecoverAsync(VigilStore store)

@@ -230,17 +230,24 @@ internal sealed class LeaseCheckpointer(RaftNode raft, ReplicatedState machine, 
         }
     }
 
+    /// <remarks>
+    /// An embedded store writes only the date, and the times that its dates no longer give. It can therefore open and
+    /// close on a full disk, however many leases it has.
+    /// </remarks>
     private void Propose()
     {
         var clock = machine.Lessor.Measured == 0 ? null : Checkpoints.Clock;
         _origin = clock?.Origin ?? 0;
         var leases = machine.Lessor.Measured == 0 ? [] : LeaseList.RowsOf(machine.Store.ListLeases());
+        var chunks = leases.Where(lease => Checkpoints.IsLong(lease.Seconds))
+            .Select(lease => (Lease: lease, Left: machine.Lessor.LeftOf(lease.Id)))
+            .Where(one => !Checkpoints.IsDated(one.Lease.Id, one.Left, tolerance: options.TickInterval / 10))
+            .Select(one => LeaseCheckpoints.Write(
+                one.Lease, one.Left, (_extended.Find(one.Lease.Id)?.Grant ?? 0) == one.Lease.Grant))
+            .Chunk(LeasesPerEntry);
         ReadOnlyMemory<byte>[] entries =
         [
-            .. leases.Where(lease => Checkpoints.IsLong(lease.Seconds))
-                .Select(lease => LeaseCheckpoints.Write(
-                    lease, machine.Lessor.LeftOf(lease.Id), (_extended.Find(lease.Id)?.Grant ?? 0) == lease.Grant))
-                .Chunk(LeasesPerEntry)
+            .. (clock is null ? chunks : chunks.DefaultIfEmpty([]))
                 .Select(times => new LeaseTimes { Term = _term, Times = { times }, UtcTicks = clock?.Now ?? 0 })
                 .Select(static checkpoint => ProposalOf(checkpoint).ToByteArray()),
         ];

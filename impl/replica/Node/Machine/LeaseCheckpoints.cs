@@ -65,6 +65,10 @@ internal sealed class LeaseCheckpoints(WatchableStore store, TimeSpan grace, Tim
     /// <summary>Whether the time of a lease is known.</summary>
     public bool Contains(long id) => _times.Find(id) is not null;
 
+    /// <summary>Whether the log has a date for a lease, from which its time left follows within a tolerance.</summary>
+    public bool IsDated(long id, TimeSpan left, TimeSpan tolerance) => Clock is not null
+        && _times.Find(id) is { Since: not Undated } known && (LeftOf(known) - left).Duration() <= tolerance;
+
     /// <summary>Shortens each lease whose time is known to that time.</summary>
     public void Limit(Lessor lessor)
     {

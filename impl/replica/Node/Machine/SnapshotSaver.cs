@@ -124,6 +124,7 @@ internal sealed class SnapshotSaver(
     {
         (Latest, _bytes) = (snapshot, snapshot.Length);
         machine.LeaseMemory.ReportLatest(MemberSnapshot.Of(snapshot));
+        storage.Space?.SetAsideFor(Manifest.Metadata.Leases.Count);
         if (options.MinSnapshotBytes is { } minBytes)
         {
             _intervalBytes = Math.Min(Math.Max(machine.Store.SizeBytes, minBytes), options.SnapshotAfterBytes);
