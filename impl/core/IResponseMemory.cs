@@ -6,6 +6,9 @@ internal interface IResponseMemory
     /// <summary>Whether the call can send <see cref="PinnedPairs"/>.</summary>
     bool CanPin => false;
 
+    /// <summary>Whether the responses go to a program, which may keep them. A server only encodes them.</summary>
+    bool MayBeKept => false;
+
     /// <summary>Reserves memory for pairs before they are read. May be called under the store's lock.</summary>
     /// <returns>False if the memory is in use. The bytes then count towards what the caller has to wait for.</returns>
     bool TryReserve(long bytes);

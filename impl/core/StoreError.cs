@@ -45,7 +45,7 @@ public enum StoreError
     /// <summary>The requested revision has not been written yet.</summary>
     FutureRevision,
 
-    /// <summary>The request adds data, and the store has too little memory or disk space left.</summary>
+    /// <summary>The store has too little memory or disk space for the request or for its result.</summary>
     NoSpace,
 
     /// <summary>The request writes, and the store was opened as read-only.</summary>

@@ -21,6 +21,9 @@ namespace Vigil.Core;
 /// </remarks>
 public sealed class WatchableStore
 {
+    /// <summary>The memory of an item in a list of leases or of a lease's keys, besides a key's bytes.</summary>
+    private const int ListedBytes = 56;
+
     private readonly StoreLock _lock = new();
     private readonly StoreOptions _options;
     private readonly MvccStore _mvcc;
@@ -206,6 +209,22 @@ public sealed class WatchableStore
     {
         CommandArguments.Check(op);
         return ExecuteUnlogged(op).As<TxnResult>();
+    }
+
+    /// <summary>Runs a transaction that only reads, and reserves memory before it reads values.</summary>
+    /// <exception cref="MemoryBusyException">The memory is in use.</exception>
+    internal Result<TxnResult> Read(TxnOp op, IResponseMemory memory)
+    {
+        var unread = Execute(op);
+        try
+        {
+            return unread.Read(memory).As<TxnResult>();
+        }
+        catch (MemoryBusyException)
+        {
+            unread.Discard();
+            throw;
+        }
     }
 
     /// <summary>Reads the keys in a range, at the current revision or an earlier revision.</summary>
@@ -526,13 +545,24 @@ public sealed class WatchableStore
 
     /// <summary>Finds a lease by its ID.</summary>
     /// <returns>The lease with its keys, or <see langword="null"/> if the lease does not exist.</returns>
-    public LeaseInfo? FindLease(long id)
+    public LeaseInfo? FindLease(long id) => FindLease(id, memory: null);
+
+    /// <summary>Like the public overload, but reserves memory before it copies the keys.</summary>
+    /// <exception cref="MemoryBusyException">The memory is in use.</exception>
+    internal LeaseInfo? FindLease(long id, IResponseMemory? memory)
     {
         using (_lock.Enter())
         {
-            return _mvcc.Leases.Find(id) is { } lease
-                ? lease.Info with { Keys = [.. _mvcc.Leases.KeysOf(id).Select(static key => Bytes.Copy(key.Key.Span))] }
-                : null;
+            if (_mvcc.Leases.Find(id) is not { } lease)
+            {
+                return null;
+            }
+
+            var keys = _mvcc.Leases.KeysOf(id).Select(static index => index.Key);
+            var size = new AnswerSize(_options, memory);
+            return memory is null || size.TryAdd(keys.Sum(static key => (long)ListedBytes + key.Length))
+                ? lease.Info with { Keys = [.. keys.Select(key => size.MayBeKept ? Bytes.Copy(key.Span) : key)] }
+                : throw new MemoryBusyException();
         }
     }
 
@@ -557,11 +587,17 @@ public sealed class WatchableStore
     }
 
     /// <summary>Lists all leases, ordered by ID. The leases do not include their keys.</summary>
-    public IReadOnlyList<LeaseInfo> ListLeases()
+    public IReadOnlyList<LeaseInfo> ListLeases() => ListLeases(memory: null);
+
+    /// <summary>Like the public overload, but reserves memory before it copies the leases.</summary>
+    /// <exception cref="MemoryBusyException">The memory is in use.</exception>
+    internal IReadOnlyList<LeaseInfo> ListLeases(IResponseMemory? memory)
     {
         using (_lock.Enter())
         {
-            return _mvcc.ListLeases();
+            return memory?.TryReserve((long)_mvcc.Leases.Count * ListedBytes) != false
+                ? _mvcc.ListLeases()
+                : throw new MemoryBusyException();
         }
     }
 

@@ -28,8 +28,7 @@ internal interface IStoreBackend : IAsyncDisposable
     Task<RangeResult> GetAsync(RangeOp request, CancellationToken cancellationToken);
 
     /// <summary>Enumerates a range in pages at one revision. It is sorted by key, and has no limit or filter.</summary>
-    IAsyncEnumerable<RangeResult> ReadPagesAsync(RangeOp request, CancellationToken cancellationToken) =>
-        RangeScan.ReadPagesAsync(this, request, cancellationToken);
+    IAsyncEnumerable<RangeResult> ReadPagesAsync(RangeOp request, CancellationToken cancellationToken);
 
     Task<PutResult> PutAsync(PutOp request, CancellationToken cancellationToken);
 

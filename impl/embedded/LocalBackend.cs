@@ -31,7 +31,10 @@ internal sealed class LocalBackend(StoreEngine engine) : IStoreBackend
         cancellationToken);
 
     public Task<RangeResult> GetAsync(RangeOp request, CancellationToken cancellationToken) =>
-        engine.ReadAsync(store => store.Range(request).Value, cancellationToken);
+        engine.ReadAsync(memory => engine.Store.Range(request, memory).Value, cancellationToken);
+
+    public IAsyncEnumerable<RangeResult> ReadPagesAsync(RangeOp request, CancellationToken cancellationToken) =>
+        RangeScan.ReadPagesAsync(engine, request, cancellationToken);
 
     public Task<PutResult> PutAsync(PutOp request, CancellationToken cancellationToken) =>
         WriteAsync<PutResult>(request, cancellationToken);
@@ -47,7 +50,7 @@ internal sealed class LocalBackend(StoreEngine engine) : IStoreBackend
         }
 
         return CommandArguments.IsReadOnly(request)
-            ? engine.ReadAsync(store => store.Txn(request).Value, cancellationToken)
+            ? engine.ReadAsync(memory => engine.Store.Read(request, memory).Value, cancellationToken)
             : WriteAsync<TxnResult>(request, cancellationToken);
     }
 
@@ -104,11 +107,11 @@ internal sealed class LocalBackend(StoreEngine engine) : IStoreBackend
         engine.WriteAsync<LeaseRevokeResult>(new RevokeLeaseCommand(leaseId), cancellationToken);
 
     public Task<LeaseInfo?> GetLeaseAsync(long leaseId, CancellationToken cancellationToken) =>
-        engine.CallAsync(member => ValueTask.FromResult(member.Lessor.Find(leaseId)), cancellationToken);
+        engine.ReadAsync(memory => engine.Member.Lessor.Find(leaseId, memory), cancellationToken);
 
     public Task<IReadOnlyList<long>> ListLeasesAsync(CancellationToken cancellationToken) =>
         engine.ReadAsync<IReadOnlyList<long>>(
-            static store => [.. store.ListLeases().Select(static lease => lease.Id)], cancellationToken);
+            memory => [.. engine.Store.ListLeases(memory).Select(static lease => lease.Id)], cancellationToken);
 
     public Task<TimeSpan> KeepLeaseAliveOnceAsync(long leaseId, CancellationToken cancellationToken) =>
         engine.CallAsync(

@@ -42,26 +42,27 @@ internal static class RangeScan
 
     /// <summary>Reads the pages of a store in this process, for which a page costs only its own keys.</summary>
     public static async IAsyncEnumerable<RangeResult> ReadPagesAsync(
-        IStoreBackend backend, RangeOp request, [EnumeratorCancellation] CancellationToken cancellationToken)
+        StoreEngine engine, RangeOp request, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        using var held = new HeldResult(engine);
         var next = request with { Limit = FirstPageKeys, SkipsCount = true };
         while (true)
         {
-            var page = await backend.GetAsync(next, cancellationToken);
+            var page = await held.ReadPageAsync(next, cancellationToken);
             yield return page;
             if (!page.More)
             {
                 yield break;
             }
 
-            next = After(next, page);
+            next = After(next, page, Math.Min(PageBytes, held.SpareBytes));
         }
     }
 
-    private static RangeOp After(RangeOp request, RangeResult page)
+    private static RangeOp After(RangeOp request, RangeResult page, long pageBytes)
     {
         var lastKey = page.Kvs[^1].Key;
-        var fittingKeys = PageBytes / page.Kvs.Max(static pair => pair.SizeBytes);
+        var fittingKeys = pageBytes / page.Kvs.Max(static pair => (long)IndexEntry.OverheadBytes + pair.SizeBytes);
         return request with
         {
             Range = request.SortOrder == SortOrder.Descend

@@ -41,7 +41,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         // The WAL must replay with any limit, so requests are checked before they get to the store.
         var scale = FitScale(options.Limits.Scale, log?.Storage.Space, seams.Memory.Plan);
         Store = new WatchableStore(
-            seams.Memory.Plan.LimitWatches(options.Limits) with { TxnOpsMax = int.MaxValue, Scale = scale });
+            seams.Memory.Plan.LimitEmbedded(options.Limits) with { TxnOpsMax = int.MaxValue, Scale = scale });
         _replica = new ReplicaAssembly(
             seams,
             new ServerIdentity(ids.ClusterId, ids.MemberId),
@@ -187,9 +187,14 @@ internal sealed class StoreEngine : IAsyncDisposable
         }
     }
 
-    /// <summary>Reads the store on the caller's thread.</summary>
-    public Task<T> ReadAsync<T>(Func<WatchableStore, T> read, CancellationToken cancellationToken) =>
-        CallAsync(member => ValueTask.FromResult(read(member.Store)), cancellationToken);
+    /// <summary>Reads the store on the caller's thread, unless the result has to wait for memory.</summary>
+    public Task<T> ReadAsync<T>(Func<IResponseMemory, T> read, CancellationToken cancellationToken) => CallAsync(
+        async _ =>
+        {
+            using var memory = CreateMemory();
+            return await memory.ReadAsync(() => ValueTask.FromResult(read(memory)), cancellationToken);
+        },
+        cancellationToken);
 
     /// <summary>Calls the member, outside the caller's synchronization context.</summary>
     public Task<T> CallAsync<T>(Func<LocalMember, ValueTask<T>> call, CancellationToken cancellationToken)
@@ -238,11 +243,22 @@ internal sealed class StoreEngine : IAsyncDisposable
         var (growth, isReserved) = (Growth.Of(command, Store), false);
         try
         {
+            if (command is WriteCommand write)
+            {
+                Member.Budget.CheckOperands(write.Op);
+            }
+
             await _upkeep.ReserveAsync(command, growth, cancellationToken);
             isReserved = true;
             using var share = await Member.Memory.ReserveProposalAsync(
                 growth.RequestBytes, Timeout.InfiniteTimeSpan, cancellationToken);
-            return (await Member.Cluster.ProposeAsync(command, AuthInfo.Root, cancellationToken)).Read().As<T>().Value;
+            var result = await Member.Cluster.ProposeAsync(command, AuthInfo.Root, cancellationToken);
+            using var memory = result.Value is UnreadAnswer ? CreateMemory() : null;
+            return (memory is null ? result : await memory.ReadAsync(result, cancellationToken)).As<T>().Value;
+        }
+        catch (InsufficientMemoryException e)
+        {
+            throw Reject(e);
         }
         catch (Exception e) when (IsCausedByStop(e))
         {
@@ -265,6 +281,10 @@ internal sealed class StoreEngine : IAsyncDisposable
         {
             return await call(Member);
         }
+        catch (InsufficientMemoryException e)
+        {
+            throw Reject(e);
+        }
         catch (Exception e) when (IsCausedByStop(e))
         {
             // The node fails its requests before it reports the cause.
@@ -272,6 +292,12 @@ internal sealed class StoreEngine : IAsyncDisposable
             throw ClosedException();
         }
     }
+
+    /// <remarks>The other calls release their memory as soon as they have read, so a wait needs no limit.</remarks>
+    private ResponseMemory CreateMemory() => new(Member.Memory, context: null) { MaxWait = Timeout.InfiniteTimeSpan };
+
+    private static StoreException Reject(InsufficientMemoryException shortage) =>
+        new(StoreError.NoSpace, $"There is too little memory: {shortage.Message}.");
 
     /// <remarks>A value file that can't be read has either been closed by the node, or stops the node.</remarks>
     private static bool IsCausedByStop(Exception failure) =>

@@ -26,11 +26,13 @@ internal sealed class StoreWatch : IStoreWatch
     /// <summary>Delivers single events. The options must not ask for snapshots.</summary>
     public async IAsyncEnumerable<Event> ReadEventsAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        using var stream = Open(_start);
+        using var held = new HeldResult(_engine);
+        using var stream = Open(_start, held);
         while (true)
         {
-            if (!TryBorrow(stream, out var response, cancellationToken))
+            if (!TryBorrow(stream, held, out var response, cancellationToken))
             {
+                await held.WaitIfBusyAsync(cancellationToken);
                 await stream.WaitToReadAsync(cancellationToken);
             }
 
@@ -49,11 +51,12 @@ internal sealed class StoreWatch : IStoreWatch
         var cursor = StoreCursor.For(_engine, _options);
         long? start = _options.SnapshotFirst ? null : _start;
         start = cursor is null ? start : await cursor.ResumeAsync(start, cancellationToken);
+        using var held = new HeldResult(_engine);
         for (; ; start = null)
         {
-            var snapshot = start is null ? await _engine.ReadAsync(ReadSnapshot, cancellationToken) : null;
+            var snapshot = start is null ? await held.ReadAsync(new RangeOp(_options.Range), cancellationToken) : null;
             var next = snapshot?.Revision + 1 ?? start.GetValueOrDefault();
-            using var stream = Open(next);
+            using var stream = Open(next, held);
             if (snapshot is not null)
             {
                 yield return new StoreWatchResponse(snapshot);
@@ -71,14 +74,16 @@ internal sealed class StoreWatch : IStoreWatch
                     await cursor.AdvanceAsync(stream);
                 }
 
-                if (!TryBorrow(stream, out response, cancellationToken))
+                if (!TryBorrow(stream, held, out response, cancellationToken))
                 {
+                    await held.WaitIfBusyAsync(cancellationToken);
                     await (cursor?.WaitToReadAsync(stream, cancellationToken)
                         ?? stream.WaitToReadAsync(cancellationToken));
                 }
                 else if (response.Kind == WatchResponseKind.Events)
                 {
                     var events = new StoreWatchResponse(Event.Detach(response.Events.Span));
+                    stream.ReturnBorrowed();
                     next = events.Revision + 1;
                     yield return events;
                     await (cursor?.SaveAsync(next, cancellationToken) ?? ValueTask.CompletedTask);
@@ -92,12 +97,14 @@ internal sealed class StoreWatch : IStoreWatch
     public async IAsyncEnumerable<Event> ReadThroughAsync(
         long last, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        using var stream = Open(_start, requestsProgress: true);
+        using var held = new HeldResult(_engine);
+        using var stream = Open(_start, held, requestsProgress: true);
         WatchResponse response;
         do
         {
-            if (!TryBorrow(stream, out response, cancellationToken))
+            if (!TryBorrow(stream, held, out response, cancellationToken))
             {
+                await held.WaitIfBusyAsync(cancellationToken);
                 await stream.WaitToReadAsync(cancellationToken);
             }
 
@@ -114,13 +121,11 @@ internal sealed class StoreWatch : IStoreWatch
         while (response.Kind != WatchResponseKind.Progress);
     }
 
-    private RangeResult ReadSnapshot(WatchableStore store) => store.Range(new RangeOp(_options.Range)).Value;
-
-    private WatchStream Open(long start, bool requestsProgress = false)
+    private WatchStream Open(long start, HeldResult held, bool requestsProgress = false)
     {
         try
         {
-            var stream = _engine.Store.OpenStream();
+            var stream = _engine.Store.OpenStream(maxWatchers: 1, held.Memory);
             stream.Create(new WatchOptions
             {
                 Range = _options.Range,
@@ -143,12 +148,13 @@ internal sealed class StoreWatch : IStoreWatch
     }
 
     /// <summary>Takes one step. A compaction or a revision that is too large cancels the watch.</summary>
-    private bool TryBorrow(WatchStream stream, out WatchResponse response, CancellationToken cancellationToken)
+    private bool TryBorrow(
+        WatchStream stream, HeldResult held, out WatchResponse response, CancellationToken cancellationToken)
     {
         _engine.ThrowIfEnded(cancellationToken);
         try
         {
-            var isRead = stream.TryBorrow(out response);
+            var isRead = held.TryBorrow(stream, out response);
             if (response.Kind == WatchResponseKind.Refused)
             {
                 // The options were checked, so only memory can be the reason.

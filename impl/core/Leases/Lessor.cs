@@ -235,7 +235,10 @@ public sealed class Lessor
     /// <returns>
     /// The lease with its keys and its remaining time, or <see langword="null"/> if the lease does not exist.
     /// </returns>
-    public LeaseInfo? Find(long id) => WithTime(id, _store.FindLease);
+    public LeaseInfo? Find(long id) => Find(id, memory: null);
+
+    /// <inheritdoc cref="WatchableStore.FindLease(long, IResponseMemory)"/>
+    internal LeaseInfo? Find(long id, IResponseMemory? memory) => WithTime(id, one => _store.FindLease(one, memory));
 
     private LeaseInfo? WithTime(long id, Func<long, LeaseInfo?> find)
     {
@@ -252,9 +255,9 @@ public sealed class Lessor
     }
 
     /// <summary>Lists all leases by their deadline, the earliest first, and then by their grant.</summary>
-    internal IReadOnlyList<LeaseInfo> ListByDeadline()
+    internal IReadOnlyList<LeaseInfo> ListByDeadline(IResponseMemory? memory = null)
     {
-        var leases = _store.ListLeases();
+        var leases = _store.ListLeases(memory);
         lock (_gate)
         {
             // Leases that have expired and are being revoked are no longer tracked; they come first.

@@ -20,8 +20,8 @@ internal sealed class AnswerSize(StoreOptions options, IResponseMemory? memory)
     /// <inheritdoc cref="StoreScale.CollectedAtOnce"/>
     public int KeysAtOnce => options.Scale.CollectedAtOnce;
 
-    /// <summary>Whether the answer goes to a program, which may keep it. The server only encodes its answers.</summary>
-    public bool MayBeKept => memory is null;
+    /// <inheritdoc cref="IResponseMemory.MayBeKept"/>
+    public bool MayBeKept => memory?.MayBeKept != false;
 
     /// <inheritdoc cref="IResponseMemory.CanPin"/>
     public bool CanPin => memory?.CanPin == true;

@@ -362,7 +362,7 @@ public sealed class WatchStream : IDisposable
     internal IResponseMemory? Memory { get; init; }
 
     /// <inheritdoc cref="StoreOptions.BatchBytesMax"/>
-    internal long BatchBytesMax { get; init; }
+    internal long BatchBytesMax { get; set; }
 
     /// <summary>Lets the reader lower <see cref="StoreOptions.RevisionBytesMax"/> for its next reads.</summary>
     internal long RevisionBytesMax { get; set; } = long.MaxValue;

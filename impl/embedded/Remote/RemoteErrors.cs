@@ -40,8 +40,8 @@ internal static class RemoteErrors
             }
         }
 
-        if (failure is WatchCanceledException
-            && reason.Contains(WireBinding.OutOfMemory.Detail, StringComparison.Ordinal))
+        if (failure is WatchCanceledException or RpcException { StatusCode: StatusCode.ResourceExhausted }
+            && reason.Contains($"{WireBinding.OutOfMemory.Detail}:", StringComparison.Ordinal))
         {
             return new StoreException(StoreError.NoSpace, reason);
         }

@@ -20,12 +20,12 @@ internal sealed class LiveHeap(TimeProvider time) : IHeap
     public long UsedBytes => GC.GetTotalMemory(forceFullCollection: false);
 
     /// <inheritdoc/>
-    public void Collect()
+    public void Collect(bool isUrgent = false)
     {
         lock (_lock)
         {
             var begin = time.GetTimestamp();
-            if (begin >= _nextCollection)
+            if (isUrgent || begin >= _nextCollection)
             {
                 GC.Collect();
                 var end = time.GetTimestamp();

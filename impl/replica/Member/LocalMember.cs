@@ -215,6 +215,11 @@ internal sealed class LocalMember
         }
     }
 
+    /// <summary>Like the other overload, for a read that reserves memory. It is repeated if it has to wait.</summary>
+    internal ValueTask<T> ReadAsync<T>(
+        ServerCallContext context, Func<AuthCheck, EtcdError?> check, Func<T> read, ResponseMemory memory) =>
+        memory.ReadAsync(() => ReadAsync(context, check, read), context.CancellationToken);
+
     /// <summary>Checks a caller's permission.</summary>
     /// <exception cref="RpcException">The caller lacks the permission.</exception>
     internal async ValueTask AdmitAsync(ServerCallContext context, Func<AuthCheck, EtcdError?> check) =>

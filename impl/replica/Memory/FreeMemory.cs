@@ -28,12 +28,12 @@ internal sealed class FreeMemory(IHeap heap, long heapBytes)
 
     /// <summary>Whether a single large response fits. An eighth of the heap stays free for writes.</summary>
     /// <remarks>Frees the garbage if the answer depends on it, so call it outside all locks.</remarks>
-    public bool HasRoomFor(long bytes)
+    public bool HasRoomFor(long bytes, bool isUrgent = false)
     {
         var maxUsedBytes = heapBytes - (heapBytes / 8) - bytes;
         if (maxUsedBytes > 0 && heap.UsedBytes > maxUsedBytes)
         {
-            heap.Collect();
+            heap.Collect(isUrgent);
         }
 
         return heap.UsedBytes <= maxUsedBytes;

@@ -6,8 +6,8 @@ internal interface IHeap
     /// <summary>The bytes in use, including garbage. This property is cheap, and takes no lock.</summary>
     long UsedBytes { get; }
 
-    /// <summary>Frees the garbage, unless that was done too recently.</summary>
-    void Collect();
+    /// <summary>Frees the garbage, unless that was done too recently and the caller can wait.</summary>
+    void Collect(bool isUrgent = false);
 
     /// <summary>Makes free memory usable for any allocation. It is cheap unless the heap is nearly full.</summary>
     /// <param name="bytes">The memory that the caller is about to allocate.</param>

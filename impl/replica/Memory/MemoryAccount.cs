@@ -18,7 +18,7 @@ internal sealed class MemoryAccount
         MemoryPlan plan, TimeProvider time, Action<string, Shortage>? report = null, IHeap? heap = null)
     {
         (Plan, Time, Heap) = (plan, time, heap);
-        Free = heap is null ? null : new FreeMemory(heap, plan.HeapBytes);
+        Free = heap is null ? null : new FreeMemory(heap, plan.HeapBytes + plan.RuntimeBytes);
         Requests = new(plan.RequestBytes, time, Report("requests"), Free) { MaxWaiting = plan.MaxWaitingRequests };
         ParsedRequests = new(plan.RequestBytes, time, Report("requests"));
         Proposals = new(plan.ProposalBytes, time, Report("proposals"));
@@ -26,6 +26,8 @@ internal sealed class MemoryAccount
         Responses = new(plan.ResponseBytes, time, Report("responses"), Free);
         LargeResponses = new(plan.LargeResponseBytes, time, Report("responses"), Free);
         Streams = new(plan.StreamBytes, time, Report("streams"));
+        Held = new(plan.HeldBytes, time, Report("results"));
+        Connections = new(plan.ConnectionBytes, time, Report("connections"), Free);
         Blocks = new(plan.PooledBytes);
 
         Action<Shortage> Report(string share) => shortage => report?.Invoke(share, shortage);
@@ -57,6 +59,11 @@ internal sealed class MemoryAccount
 
     /// <summary>The share of <see cref="StreamMemory"/>. It doesn't borrow, because it might never repay.</summary>
     public MemoryShare Streams { get; }
+
+    /// <inheritdoc cref="MemoryPlan.HeldBytes"/>
+    public MemoryShare Held { get; }
+
+    public MemoryShare Connections { get; }
 
     public BlockPool Blocks { get; }
 

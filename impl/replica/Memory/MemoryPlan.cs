@@ -18,6 +18,13 @@ internal sealed record MemoryPlan(long HeapBytes)
     /// <summary>A plan under which nothing has to wait.</summary>
     public static MemoryPlan Unlimited { get; } = new(long.MaxValue);
 
+    /// <summary>The memory beyond <see cref="HeapBytes"/> that is left to the runtime.</summary>
+    public long RuntimeBytes { get; init; }
+
+    /// <summary>What an in-memory server sets aside for each version, so that the rest of its backup fits.</summary>
+    /// <remarks>A durable server has that room anyway, because it sets aside a second index.</remarks>
+    public long BackupBytes { get; init; }
+
     /// <summary>The share of the index, the leases, the room to delete all keys, and values without a disk.</summary>
     public long StoreBytes => HeapBytes / 16 * 9;
 
@@ -90,11 +97,20 @@ internal sealed record MemoryPlan(long HeapBytes)
     /// <summary>The limit on the entries that a leader keeps for a follower that is behind.</summary>
     public long CatchUpBytes => HeapBytes / 8;
 
+    /// <summary>The size of the largest response.</summary>
+    public long AnswerBytes => HeapBytes / 3;
+
     /// <summary>The share of the responses that take at most a quarter of it.</summary>
     public long ResponseBytes => HeapBytes / 8;
 
     /// <summary>The share of larger responses. It is separate, so that they don't delay the other responses.</summary>
     public long LargeResponseBytes => HeapBytes / 16;
+
+    /// <summary>The share of the events, snapshots and pages that an embedded store's enumerators hold.</summary>
+    public long HeldBytes => HeapBytes / 16 * 3;
+
+    /// <summary>The share of the connections.</summary>
+    public long ConnectionBytes => RealHeapBytes / 16 * 3;
 
     /// <summary>The compacted values that responses may keep in memory before new responses pay for theirs.</summary>
     public long KeptGarbageBytes => HeapBytes / 64;
@@ -113,8 +129,11 @@ internal sealed record MemoryPlan(long HeapBytes)
     /// ASP.NET Core and the partly filled regions of the server garbage collector take a fixed amount of memory. Below
     /// 256 MiB, the rest of the plan has too little slack for them.
     /// </remarks>
-    public static MemoryPlan OfServer(long heapBytes) =>
-        new(heapBytes - (Math.Clamp((256 << 20) - heapBytes, 0, heapBytes) / 4));
+    public static MemoryPlan OfServer(long heapBytes)
+    {
+        var runtimeBytes = Math.Clamp((256 << 20) - heapBytes, 0, heapBytes) / 4;
+        return new(heapBytes - runtimeBytes) { RuntimeBytes = runtimeBytes, BackupBytes = 32 };
+    }
 
     /// <summary>The heap of a process with a memory budget: the rest is for code, stacks and the GC's tables.</summary>
     public static long HeapOf(long budgetBytes) => Math.Max(budgetBytes - (128 << 20), budgetBytes / 3 * 2);
@@ -124,17 +143,18 @@ internal sealed record MemoryPlan(long HeapBytes)
         budgetBytes > 0 && HeapOf(budgetBytes) < HeapBytes ? this with { HeapBytes = HeapOf(budgetBytes) } : this;
 
     /// <summary>Lowers the limits of a server's store to what fits.</summary>
-    public StoreOptions Limit(StoreOptions store) => LimitWatches(store) with
+    public StoreOptions Limit(StoreOptions store) => LimitEmbedded(store) with
     {
-        AnswerBytesMax = Math.Min(HeapBytes / 3, int.MaxValue),
+        AnswerBytesMax = Math.Min(AnswerBytes, int.MaxValue),
         RevisionBytesMax = long.MaxValue,
-        BatchBytesMax = HeapBytes / 1024,
         WatchersBytesMax = WatchBytes,
     };
 
-    /// <summary>Lowers the limits of a store's watches to what fits.</summary>
-    public StoreOptions LimitWatches(StoreOptions store) => store with
+    /// <summary>Lowers the limits of an embedded store to what fits.</summary>
+    public StoreOptions LimitEmbedded(StoreOptions store) => store with
     {
+        AnswerBytesMax = AnswerBytes,
+        BatchBytesMax = HeapBytes / 1024,
         RevisionBytesMax = Math.Min(HeapBytes / 8, int.MaxValue),
         NotifiedBytesMax = HeapBytes / 16,
         BufferBytesMax = (int)Math.Min(store.BufferBytesMax, HeapBytes / 64),

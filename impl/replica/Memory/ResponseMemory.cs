@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Grpc.Core;
 using Vigil.Core;
 using Vigil.Seams;
@@ -6,11 +7,10 @@ namespace Vigil.Replica;
 
 /// <summary>The reservations for the responses of one call. Not thread-safe.</summary>
 /// <remarks>A call never waits while it holds memory for responses, so calls can't deadlock each other.</remarks>
-internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext context) : IResponseMemory, IDisposable
+/// <param name="account">The shares.</param>
+/// <param name="context">The call of a client; null for a call of an embedded store.</param>
+internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext? context) : IResponseMemory, IDisposable
 {
-    /// <summary>How many times their size pairs take if they aren't pinned: the pairs, and their encoding.</summary>
-    private const int Copies = 2;
-
     /// <summary>How often the heap is measured for a response that exceeds its share.</summary>
     private const int HeapChecks = 5;
 
@@ -24,11 +24,20 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext co
     /// <summary>The time after which a wait for memory fails.</summary>
     public TimeSpan MaxWait { get; init; } = MemoryShare.MaxWait;
 
+    /// <summary>The share to reserve from; null for the shares of the responses.</summary>
+    public MemoryShare? Share { get; init; }
+
+    /// <summary>The size up to which a response needs no reservation.</summary>
+    public long SmallBytes { get; init; } = account.Plan.SmallResponseBytes;
+
+    /// <summary>What the caller can do about a response that doesn't fit.</summary>
+    public string Remedy { get; init; } = "request fewer keys at a time";
+
     /// <summary>The pins of the store; null if responses need message objects for their pairs.</summary>
     public ReadPins? Pins { get; init; }
 
     /// <inheritdoc cref="ICallTransport.Output"/>
-    public IMessageOutput? Output => IsMetered ? account.TransportOf(context)?.Output : null;
+    public IMessageOutput? Output => IsMetered(context) ? account.TransportOf(context)?.Output : null;
 
     /// <summary>The size of the pairs that were requested since the last release.</summary>
     public long RequestedBytes => _requestedCost / Copies;
@@ -39,10 +48,13 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext co
     /// <inheritdoc/>
     public bool CanPin => Pins is not null && FindTransport() is { IsPaced: true };
 
-    /// <remarks>Locks and elections read single keys through the KV service, in calls that may never end.</remarks>
-    private bool IsMetered => context.Method.StartsWith("/etcdserverpb.", StringComparison.Ordinal);
+    /// <inheritdoc/>
+    public bool MayBeKept => context is null;
 
-    private long SmallCost => Copies * account.Plan.SmallResponseBytes;
+    /// <summary>How many times their size pairs take if they aren't pinned: the pairs, and any encoding.</summary>
+    private int Copies => context is null ? 1 : 2;
+
+    private long SmallCost => Copies * SmallBytes;
 
     /// <inheritdoc/>
     public bool TryReserve(long bytes) => TryCover(Copies * bytes);
@@ -66,7 +78,7 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext co
     {
         _requestedCost += cost;
         var isCovered = _requestedCost <= Math.Max(_reservedCost, SmallCost);
-        if (IsBusy || isCovered || FindTransport() is not { } transport)
+        if (IsBusy || isCovered || (context is not null && FindTransport() is null))
         {
             return !IsBusy;
         }
@@ -74,7 +86,7 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext co
         // A stream adds many small responses between two flushes.
         var total = _requestedCost + SmallCost;
         if (total <= account.Plan.LargeResponseBytes
-            && ShareFor(total).TryReserve(total - _reservedCost, transport) is { } added)
+            && ShareFor(total).TryReserve(total - _reservedCost, _transport) is { } added)
         {
             Keep(added, total);
             return true;
@@ -89,20 +101,37 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext co
     /// <exception cref="InsufficientMemoryException">The response doesn't fit even though it is alone.</exception>
     public async Task WaitAsync(CancellationToken cancellationToken)
     {
-        var transport = _transport ?? throw Invariant.Unreachable("No reservation has failed.");
+        Invariant.Holds(IsBusy, "No reservation has failed.");
         var needed = _requestedCost;
         Release();
 
         // The response may grow during the wait.
         var cost = needed + (needed / 8);
-        Keep(await ShareFor(cost).ReserveAsync(cost, transport, MaxWait, cancellationToken), cost);
+        Keep(await ShareFor(cost).ReserveAsync(cost, _transport, MaxWait, cancellationToken), cost);
         if (needed > account.Plan.LargeResponseBytes && !await WaitForHeapAsync(needed, cancellationToken))
         {
             Release();
             account.LargeResponses.Report(Shortage.Rejected);
             throw new InsufficientMemoryException(
-                $"the response needs {needed} bytes until it is sent, and not enough memory is free; request fewer keys"
-                + " at a time");
+                $"the response needs {needed} bytes, and not enough memory is free; {Remedy}");
+        }
+
+        account.Heap?.KeepRoom(needed);
+    }
+
+    /// <summary>Repeats a read that reserves from this object, until there is memory for it.</summary>
+    public async ValueTask<T> ReadAsync<T>(Func<ValueTask<T>> read, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            try
+            {
+                return await read();
+            }
+            catch (MemoryBusyException)
+            {
+                await WaitAsync(cancellationToken);
+            }
         }
     }
 
@@ -112,7 +141,8 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext co
 
     /// <summary>Reads the pairs of a command's result, and waits for memory if necessary.</summary>
     /// <exception cref="RpcException">The pairs don't fit. The status says if the command has written.</exception>
-    public async ValueTask<CommandResult> ReadAsync(CommandResult result)
+    /// <exception cref="IOException">The command of an embedded store has written, and the pairs don't fit.</exception>
+    public async ValueTask<CommandResult> ReadAsync(CommandResult result, CancellationToken cancellationToken)
     {
         while (true)
         {
@@ -122,7 +152,7 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext co
             }
             catch (MemoryBusyException)
             {
-                await WaitOrDiscardAsync(result);
+                await WaitOrDiscardAsync(result, cancellationToken);
             }
             catch (InsufficientMemoryException e) when (result.Value is UnreadAnswer { Written: not null })
             {
@@ -144,9 +174,14 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext co
     /// <inheritdoc/>
     void IDisposable.Dispose() => Release();
 
+    /// <remarks>Locks and elections read single keys through the KV service, in calls that may never end.</remarks>
+    private static bool IsMetered([NotNullWhen(true)] ServerCallContext? call) =>
+        call?.Method.StartsWith("/etcdserverpb.", StringComparison.Ordinal) == true;
+
     /// <remarks>Callers take <see cref="StatusCode.ResourceExhausted"/> to mean that nothing was written.</remarks>
-    private static RpcException LostResponse(string cause) =>
-        new(new Status(StatusCode.Unknown, WireBinding.OutOfMemoryFor(cause).Detail));
+    private Exception LostResponse(string cause) => context is null
+        ? new IOException($"The result of the write doesn't fit in memory: {cause}.")
+        : new RpcException(new Status(StatusCode.Unknown, WireBinding.OutOfMemoryFor(cause).Detail));
 
     /// <summary>A stalled client must not keep the disk space of compacted values. Any thread may call this.</summary>
     private void AbortIfStalled()
@@ -158,11 +193,11 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext co
         }
     }
 
-    private async Task WaitOrDiscardAsync(CommandResult result)
+    private async Task WaitOrDiscardAsync(CommandResult result, CancellationToken cancellationToken)
     {
         try
         {
-            await WaitAsync(context.CancellationToken);
+            await WaitAsync(cancellationToken);
         }
         catch (Exception e)
         {
@@ -178,7 +213,8 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext co
 
     private async Task<bool> WaitForHeapAsync(long bytes, CancellationToken cancellationToken)
     {
-        for (var check = 1; account.Free?.HasRoomFor(bytes) == false; check++)
+        // A client must not be able to force collections, but a program can have them for its own results.
+        for (var check = 1; account.Free?.HasRoomFor(bytes, isUrgent: context is null) == false; check++)
         {
             if (check == HeapChecks)
             {
@@ -198,11 +234,11 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext co
     }
 
     private MemoryShare ShareFor(long cost) =>
-        cost <= account.Plan.ResponseBytes / 4 ? account.Responses : account.LargeResponses;
+        Share ?? (cost <= account.Plan.ResponseBytes / 4 ? account.Responses : account.LargeResponses);
 
     private ICallTransport? FindTransport()
     {
-        if (_transport is null && IsMetered)
+        if (_transport is null && IsMetered(context))
         {
             _transport = account.TransportOf(context);
             _transport?.DisposeWhenSent(this);

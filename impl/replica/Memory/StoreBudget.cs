@@ -13,6 +13,9 @@ namespace Vigil.Replica;
 /// <param name="hasPeers">Whether the member may send or receive a snapshot, which takes a second index.</param>
 internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPlan plan, bool hasPeers)
 {
+    /// <summary>The size up to which the values that a write keeps are always admitted.</summary>
+    public const int SmallKeptBytes = 16 << 10;
+
     /// <summary>The further copies of a logged request: in its WAL entry, the WAL's buffer and a segment.</summary>
     private const int RequestCopies = 3;
 
@@ -21,6 +24,9 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
 
     /// <summary>About the memory of a key with one version in the index, besides the key's bytes.</summary>
     private const int IndexedKeyBytes = 100;
+
+    /// <summary>The most bytes of values that a write may compare: reading them takes less than an election.</summary>
+    private const long ComparedBytesMax = 256 << 20;
 
     /// <summary>Guards the fields below. The store's lock is taken while it is held.</summary>
     private readonly object _gate = new();
@@ -39,6 +45,27 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
 
     /// <summary>The memory that the store holds or has set aside, without the writes in progress.</summary>
     public long UsedBytes => Measure(store.Segments.Measure());
+
+    /// <summary>Checks the stored values that a write compares or keeps. Every member reads them to apply it.</summary>
+    /// <returns>The bytes of the values that the write keeps, and therefore writes again.</returns>
+    /// <exception cref="InsufficientMemoryException">They exceed a limit.</exception>
+    public long CheckOperands(Op write)
+    {
+        var maxCompared = Math.Min(ComparedBytesMax, store.Options.AnswerBytesMax);
+        if (write is TxnOp txn && !store.ComparesAtMost(txn, maxCompared))
+        {
+            throw new InsufficientMemoryException(
+                $"the transaction compares more than {maxCompared} bytes of values, which is the limit for a"
+                + " transaction that writes; compare revisions, or fewer keys");
+        }
+
+        var (kept, maxKept) = (store.CountKeptBytes(write), Math.Max(SmallKeptBytes, store.Options.AnswerBytesMax / 8));
+        return kept <= maxKept
+            ? kept
+            : throw new InsufficientMemoryException(
+                $"ignore_value would write {kept} bytes again, and the limit is {maxKept}; change fewer keys at a"
+                + " time");
+    }
 
     /// <summary>Reserves the memory of a write until <see cref="Release"/>.</summary>
     /// <param name="command">The write.</param>
@@ -211,6 +238,7 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
     private long Measure(StoreFootprint now)
     {
         var secondIndex = hasPeers ? now.IndexBytes + now.LeaseBytes + (now.Versions * LoadedVersionBytes) : 0;
-        return HeldBytes(now) + Math.Max(now.TombstoneMemoryBytes, secondIndex);
+        var backup = store.IsLogged ? 0 : (now.Versions + now.Live.Count) * plan.BackupBytes;
+        return HeldBytes(now) + Math.Max(now.TombstoneMemoryBytes, secondIndex) + backup;
     }
 }

@@ -13,8 +13,15 @@ internal static class BoltWriter
     private const int PageSize = 4096;
     private const int PartBytes = 16 * PageSize;
 
+    /// <summary>The memory of a leaf's first key and ID, in a list that has just grown.</summary>
+    private const int LeafBytes = 80;
+
     /// <summary>The empty list of free pages, after the two meta pages.</summary>
     private const ulong Freelist = 2;
+
+    /// <summary>The most memory that writing a number of records with a total size takes.</summary>
+    /// <remarks>It keeps the first key of each leaf. A leaf has two records, and two leaves fill a page.</remarks>
+    public static long MemoryFor(long records, long bytes) => LeafBytes * Math.Min(records / 2, 2 * bytes / PageSize);
 
     /// <summary>Serializes buckets. Each part is only valid until the next one is requested.</summary>
     /// <param name="buckets">By name in ordinal order, each with its records in key order; enumerated twice.</param>
@@ -80,11 +87,11 @@ internal static class BoltWriter
     {
         for (var kind = BoltPageKind.Leaf; ; kind = BoltPageKind.Branch)
         {
-            var children = new List<BoltRecord>();
+            var children = new List<(byte[] Key, ulong Id)>();
             foreach (var items in Split(records))
             {
                 var node = new Node(next, kind, items, areBuckets);
-                children.Add(BoltRecord.Of(items is [var first, ..] ? first.Key : [], BytesOf(next)));
+                children.Add((items is [var first, ..] ? first.Key : [], next));
                 next = node.End;
                 yield return node;
             }
@@ -94,7 +101,7 @@ internal static class BoltWriter
                 yield break;
             }
 
-            records = children;
+            records = children.Select(static child => BoltRecord.Of(child.Key, BytesOf(child.Id)));
         }
     }
 

@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Vigil.Api;
@@ -29,7 +30,13 @@ internal sealed class CallAdmission(LocalMember member) : Interceptor
         try
         {
             OnAdmitted?.Invoke(request);
-            return await continuation(request, context);
+            var response = await continuation(request, context);
+            if (response is AuthUserListResponse or AuthUserGetResponse or AuthRoleListResponse or AuthRoleGetResponse)
+            {
+                await ReserveAsync((IMessage)response, context);
+            }
+
+            return response;
         }
         catch (Exception e) when (RefusalFor(e) is { } refusal)
         {
@@ -94,6 +101,16 @@ internal sealed class CallAdmission(LocalMember member) : Interceptor
         var status = member.Cluster.Status;
         var isHeld = status.IsJoining || (status.IsStarting && LocalMember.WantsLeader(context));
         return isHeld ? member.Cluster.ConfirmReadAsync(context.CancellationToken) : default;
+    }
+
+    /// <summary>Waits for the memory to encode a response that shares its content with the member's state.</summary>
+    private async Task ReserveAsync(IMessage response, ServerCallContext context)
+    {
+        var memory = new ResponseMemory(member.Memory, context);
+        while (!memory.TryCover(response.CalculateSize()))
+        {
+            await memory.WaitAsync(context.CancellationToken);
+        }
     }
 
     private void Admit(ServerCallContext context, bool isForLearners)

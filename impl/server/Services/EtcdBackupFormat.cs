@@ -18,18 +18,24 @@ internal static class EtcdBackupFormat
     public static (long Length, IEnumerable<ReadOnlyMemory<byte>> Parts) Write(StoreSnapshot store, AuthSnapshot? auth)
     {
         auth ??= new AuthSnapshot { Revision = 1 };
-        var versions = store.Entries.ToArray();
-        Array.Sort(versions, static (a, b) => a.Version.Revision.CompareTo(b.Version.Revision));
+
+        // Only the places are sorted, because a full member has no memory for a second list of its versions.
+        var versions = store.Entries as IReadOnlyList<IndexEntry> ?? [.. store.Entries];
+        var order = Enumerable.Range(0, versions.Count).ToArray();
+        Array.Sort(order, (a, b) => versions[a].Version.Revision.CompareTo(versions[b].Version.Revision));
         var values = new ValueReader();
 
         // etcd's tools take the revision from the last record. After a bump there is none at it, so the empty key
         // is deleted there, which no client sees and no hash counts.
-        var last = versions is [.., var newest] ? newest.Version.ModRevision : 1;
+        var last = order is [.., var newest] ? versions[newest].Version.ModRevision : 1;
         BoltRecord[] bump =
             last < store.Revision ? [BoltRecord.Of([.. NameOf(new Revision(store.Revision, 0)), (byte)'t'], [])] : [];
 
         // etcd can only reject a watch from a skipped revision if that revision is compacted.
         var compacted = store.Metadata.Timeline.Skips.Select(static skip => skip.First).Append(store.CompactRevision);
+
+        // The leases are ordered by ID, and the records by the ID's bytes.
+        var leases = store.Leases.Where(static one => one.Id > 0).Concat(store.Leases.Where(static one => one.Id < 0));
         return BoltWriter.Write(
         [
             ("alarm", []),
@@ -41,8 +47,8 @@ internal static class EtcdBackupFormat
             ("authUsers", Sorted(
                 auth.Users.Select(static kept => BoltRecord.Of(kept.User.Name.Span, kept.User.ToByteArray())))),
             ("cluster", []),
-            ("key", versions.Select(entry => RecordOf(entry, values)).Concat(bump)),
-            ("lease", Sorted(store.Leases.Select(RecordOf))),
+            ("key", order.Select(place => RecordOf(versions[place], values)).Concat(bump)),
+            ("lease", leases.Select(RecordOf)),
             ("members", []),
             ("members_removed", []),
             ("meta", Sorted(MetaOf(compacted.Max()))),

@@ -12,12 +12,6 @@ namespace Vigil.Server;
 [BindServiceMethod(typeof(WireBinding), nameof(WireBinding.Bind))]
 internal sealed class KvService : KV.KVBase
 {
-    /// <summary>The most bytes of values that a write may compare: reading them takes less than an election.</summary>
-    private const long ComparedBytesMax = 256 << 20;
-
-    /// <summary>The size up to which values that a write keeps are not checked against the quota.</summary>
-    private const int SmallKeptBytes = 16 << 10;
-
     private readonly LocalMember _member;
     private readonly WatchableStore _store;
 
@@ -105,7 +99,6 @@ internal sealed class KvService : KV.KVBase
         var reading = request.Reading();
         if (reading == TxnReading.None)
         {
-            AdmitComparisons(op);
             var success = CostOf(request.Success);
             var failure = CostOf(request.Failure);
             _member.Admit(Math.Max(success, failure));
@@ -150,63 +143,22 @@ internal sealed class KvService : KV.KVBase
     private ValueTask<Result<TxnResult>> ReadAsync(TxnOp op, ServerCallContext context)
     {
         var memory = CreateMemory(context);
-        return ReadAsync(op, Read, memory, context);
-
-        Result<TxnResult> Read()
-        {
-            var unread = _store.Execute(new WriteCommand(op));
-            try
-            {
-                return unread.Read(memory).As<TxnResult>();
-            }
-            catch (MemoryBusyException)
-            {
-                unread.Discard();
-                throw;
-            }
-        }
+        return ReadAsync(op, () => _store.Read(op, memory), memory, context);
     }
 
-    /// <summary>Reads with the caller's permissions. A read that has to wait for memory is repeated.</summary>
-    private async ValueTask<T> ReadAsync<T>(Op op, Func<T> read, ResponseMemory memory, ServerCallContext context)
-    {
-        while (true)
-        {
-            try
-            {
-                return await _member.ReadAsync(context, may => may.Op(op), read);
-            }
-            catch (MemoryBusyException)
-            {
-                await memory.WaitAsync(context.CancellationToken);
-            }
-        }
-    }
+    private ValueTask<T> ReadAsync<T>(Op op, Func<T> read, ResponseMemory memory, ServerCallContext context) =>
+        _member.ReadAsync(context, may => may.Op(op), read, memory);
 
     private async ValueTask<Result<T>> WriteAsync<T>(Op op, ServerCallContext context)
         where T : class
     {
-        AdmitKeptValues(op);
+        if (_member.Budget.CheckOperands(op) is > StoreBudget.SmallKeptBytes and var keptBytes)
+        {
+            _member.Admit(keptBytes);
+        }
+
         var result = await _member.ProposeAsync(new WriteCommand(op), context);
-        return (await CreateMemory(context).ReadAsync(result)).As<T>();
-    }
-
-    /// <summary>Checks the values that every member writes again for <c>ignore_value</c>.</summary>
-    private void AdmitKeptValues(Op op)
-    {
-        var (bytes, max) = (_store.CountKeptBytes(op), _store.Options.AnswerBytesMax / 8);
-        if (bytes <= SmallKeptBytes)
-        {
-            return;
-        }
-
-        if (bytes > max)
-        {
-            throw new RpcException(WireBinding.OutOfMemoryFor(
-                $"ignore_value would write {bytes} bytes again, and the limit is {max}; change fewer keys at a time"));
-        }
-
-        _member.Admit(bytes);
+        return (await CreateMemory(context).ReadAsync(result, context.CancellationToken)).As<T>();
     }
 
     /// <remarks>
@@ -227,19 +179,6 @@ internal sealed class KvService : KV.KVBase
             throw new RpcException(new Status(
                 StatusCode.Unimplemented,
                 $"RangeStream does not support {(isByKey ? "revision filters" : "custom sort orders")}"));
-        }
-    }
-
-    /// <remarks>Every member reads the compared values while it applies the entry, and sends no heartbeat.</remarks>
-    private void AdmitComparisons(TxnOp write)
-    {
-        var max = Math.Min(ComparedBytesMax, _store.Options.AnswerBytesMax);
-        if (!_store.ComparesAtMost(write, max))
-        {
-            throw new RpcException(new Status(
-                StatusCode.ResourceExhausted,
-                $"vigil: the transaction compares more than {max} bytes of values, which is the limit for a transaction"
-                + " that writes; compare revisions, or fewer keys"));
         }
     }
 

@@ -127,12 +127,14 @@ internal sealed class LeaseService : Api.Lease.LeaseBase
     public override async Task<LeaseLeasesResponse> LeaseLeases(LeaseLeasesRequest request, ServerCallContext context)
     {
         var leads = _member.Cluster.Status.Leader == _member.Identity.MemberId;
+        var memory = new ResponseMemory(_member.Memory, context) { Remedy = "revoke leases, or provide more memory" };
         var leases = await _member.ReadAsync(
             context,
             MayList,
             () => leads
-                ? _member.Lessor.ListByDeadline()
-                : [.. _member.Store.ListLeases().OrderBy(lease => lease.Grant)]);
+                ? _member.Lessor.ListByDeadline(memory)
+                : [.. _member.Store.ListLeases(memory).OrderBy(lease => lease.Grant)],
+            memory);
         var response = new LeaseLeasesResponse { Header = _member.Header() };
         response.Leases.AddRange(leases.Select(lease => new LeaseStatus { ID = lease.Id }));
         return response;
@@ -181,6 +183,9 @@ internal sealed class LeaseService : Api.Lease.LeaseBase
     private static EtcdError? CheckKeysOfAll(AuthCheck may, IEnumerable<LeaseInfo> leases) =>
         leases.Select(lease => may.KeysOf(lease.Id)).FirstOrDefault(refusal => refusal is not null);
 
-    private ValueTask<LeaseInfo?> FindAsync(long id, ServerCallContext context) =>
-        _member.ReadAsync(context, may => may.KeysOf(id), () => _member.Store.FindLease(id));
+    private ValueTask<LeaseInfo?> FindAsync(long id, ServerCallContext context)
+    {
+        var memory = new ResponseMemory(_member.Memory, context) { Remedy = "request the lease without its keys" };
+        return _member.ReadAsync(context, may => may.KeysOf(id), () => _member.Store.FindLease(id, memory), memory);
+    }
 }

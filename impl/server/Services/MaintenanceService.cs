@@ -17,8 +17,8 @@ internal sealed class MaintenanceService : Maintenance.MaintenanceBase
         "vigil: this member can't confirm with a majority that it has every acknowledged write: save the snapshot from"
         + " another member; if the majority is lost, use vigil snapshot save --consistency s");
 
-    /// <summary>The memory that a snapshot holds for each version until it is sent, in each format.</summary>
-    private const int VersionBytes = 80, EtcdVersionBytes = 256;
+    /// <summary>The memory that a snapshot holds for each version until it is sent.</summary>
+    private const int VersionBytes = 80;
 
     private readonly LocalMember _member;
     private readonly ReportedHashes _hashes = new();
@@ -122,7 +122,7 @@ internal sealed class MaintenanceService : Maintenance.MaintenanceBase
         }
 
         var isEtcd = _member.Identity.SendsEtcdSnapshots || HasHeader(context, "vigil-snapshot-format", "etcd");
-        await ReserveSnapshotAsync(isEtcd ? EtcdVersionBytes : VersionBytes, context);
+        await ReserveSnapshotAsync(isEtcd, context);
 
         // The users are read first. A user that is added between the two reads may have written keys of the snapshot
         // and is missing from it, which is harmless: keys do not refer to users.
@@ -184,14 +184,16 @@ internal sealed class MaintenanceService : Maintenance.MaintenanceBase
         context.RequestHeaders.Any(entry => entry.Key == key && entry.Value == value);
 
     /// <summary>Waits until there is memory for a snapshot. The reservation ends with the call.</summary>
-    private async Task ReserveSnapshotAsync(int versionBytes, ServerCallContext context)
+    private async Task ReserveSnapshotAsync(bool isEtcd, ServerCallContext context)
     {
-        var memory = new ResponseMemory(_member.Memory, context);
-        while (_member.Store.Segments.Measure() is var store
-            && !memory.TryCover((store.Versions * versionBytes) + store.LeaseBytes))
+        var memory = new ResponseMemory(_member.Memory, context) { Remedy = "retry, or provide more memory" };
+        while (!memory.TryCover(Measure(_member.Store.Segments.Measure())))
         {
             await memory.WaitAsync(context.CancellationToken);
         }
+
+        long Measure(Core.StoreFootprint store) => (store.Versions * VersionBytes) + store.LeaseBytes
+            + (isEtcd ? Bolt.BoltWriter.MemoryFor(store.Versions, _member.Store.SizeBytes) : 0);
     }
 
     /// <summary>Waits until this member has every write that was acknowledged before the call.</summary>

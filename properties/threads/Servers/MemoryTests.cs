@@ -73,7 +73,7 @@ public sealed class MemoryTests
     {
         public long UsedBytes => int.MaxValue;
 
-        public void Collect()
+        public void Collect(bool isUrgent)
         {
             // There is no garbage.
         }

@@ -150,7 +150,7 @@ internal sealed class LongLivedStore(
 
     private async Task CheckContentsAsync(VigilStore store)
     {
-        var found = (await store.GetAsync(KeyRange.All)).Kvs
+        var found = (await store.ScanAsync(KeyRange.All).ToListAsync())
             .Select(static kv => KeyValuePair.Create($"{kv.Key}", (kv.ModRevision, $"{kv.Value}")));
         if (!found.SequenceEqual(_model))
         {

@@ -125,7 +125,7 @@ public sealed class MemoryShareTests
 
         public long UsedBytes => LiveBytes + GarbageBytes;
 
-        public void Collect() => GarbageBytes = 0;
+        public void Collect(bool isUrgent) => GarbageBytes = 0;
 
         public void KeepRoom(long bytes) => throw new NotSupportedException("A share doesn't call this method.");
     }

@@ -30,7 +30,7 @@ internal sealed class OpenFiles(long? max, TimeProvider time, ILogger<OpenFiles>
     /// The number of connections that each port gets in any case, so that a flood of clients does not cut off other
     /// members or monitoring.
     /// </summary>
-    private long OwnOfPort => _reserve / 8;
+    public long OwnOfPort => _reserve / 8;
 
     /// <summary>Reads the limit of this process. .NET raises the soft limit to the hard one when it starts.</summary>
     /// <returns>Null if there is none.</returns>

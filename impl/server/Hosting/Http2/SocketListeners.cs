@@ -4,26 +4,31 @@ using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Vigil.Replica;
 
 namespace Vigil.Server.Hosting.Http2;
 
 /// <summary>
-/// Kestrel's sockets, for all ports of the host. Connections are refused while there are too many open files, and are
-/// ended like <see cref="AcceptedConnection"/> says.
+/// Kestrel's sockets, for all ports of the host. Connections are refused while there are too many open files or there
+/// is no memory for them, and are ended like <see cref="AcceptedConnection"/> says.
 /// </summary>
 internal sealed class SocketListeners(
-    IOptions<SocketTransportOptions> options, ILoggerFactory loggers, OpenFiles files)
+    IOptions<SocketTransportOptions> options, ILoggerFactory loggers, OpenFiles files, MemoryAccount memory)
     : IConnectionListenerFactory, IConnectionListenerFactorySelector
 {
+    /// <summary>The memory of an idle HTTP/2 connection that has served a call.</summary>
+    private const int ConnectionBytes = 48 << 10;
+
     private readonly SocketTransportFactory _sockets = new(options, loggers);
 
     public bool CanBind(EndPoint endpoint) => _sockets.CanBind(endpoint);
 
     public async ValueTask<IConnectionListener> BindAsync(
         EndPoint endpoint, CancellationToken cancellationToken = default) =>
-        new Listener(await _sockets.BindAsync(endpoint, cancellationToken), files);
+        new Listener(await _sockets.BindAsync(endpoint, cancellationToken), files, memory);
 
-    private sealed class Listener(IConnectionListener sockets, OpenFiles files) : IConnectionListener
+    private sealed class Listener(IConnectionListener sockets, OpenFiles files, MemoryAccount memory)
+        : IConnectionListener
     {
         private int _open;
 
@@ -36,14 +41,12 @@ internal sealed class SocketListeners(
         {
             while (await sockets.AcceptAsync(cancellationToken) is { } connection)
             {
-                if (connection.Features.Get<IConnectionSocketFeature>()?.Socket is not { } socket
-                    || files.TryTake(socket.Handle, Volatile.Read(ref _open)))
+                if (TryAdmit(connection) is { } accepted)
                 {
-                    Interlocked.Increment(ref _open);
-                    return new AcceptedConnection(connection, () => Interlocked.Decrement(ref _open));
+                    return accepted;
                 }
 
-                connection.Abort(new ConnectionAbortedException("This process has too many open files."));
+                connection.Abort(new ConnectionAbortedException("This process has too many connections."));
                 await connection.DisposeAsync();
             }
 
@@ -54,5 +57,35 @@ internal sealed class SocketListeners(
             sockets.UnbindAsync(cancellationToken);
 
         public ValueTask DisposeAsync() => sockets.DisposeAsync();
+
+        private AcceptedConnection? TryAdmit(ConnectionContext connection)
+        {
+            var others = Volatile.Read(ref _open);
+            if (connection.Features.Get<IConnectionSocketFeature>()?.Socket is { } socket
+                && !files.TryTake(socket.Handle, others))
+            {
+                return null;
+            }
+
+            var reservation = memory.Connections.TryReserve(ConnectionBytes, holder: null);
+            if (reservation is null)
+            {
+                memory.Free?.PrepareLoan(ConnectionBytes);
+                reservation = memory.Connections.TryReserve(ConnectionBytes, holder: null);
+            }
+
+            if (reservation is null && others >= files.OwnOfPort)
+            {
+                memory.Connections.Report(Shortage.Rejected);
+                return null;
+            }
+
+            Interlocked.Increment(ref _open);
+            return new AcceptedConnection(connection, () =>
+            {
+                reservation?.Dispose();
+                Interlocked.Decrement(ref _open);
+            });
+        }
     }
 }
