@@ -9,9 +9,6 @@ namespace Vigil.Embedded;
 /// <summary>Copies a running store into a new data directory, one segment at a time.</summary>
 internal static class StoreBackup
 {
-    /// <summary>A file that keeps an interrupted backup from being opened as an empty store.</summary>
-    private const string Marker = "incomplete-backup";
-
     /// <summary>Writes the current state, which is durable when this method returns.</summary>
     /// <returns>The revision of the copy.</returns>
     public static async ValueTask<long> WriteAsync(
@@ -26,14 +23,11 @@ internal static class StoreBackup
         ];
         var date = times.Count == 0 ? 0 : clock.Now;
         var options = new StorageOptions { FillBytes = 0 };
-        using var storage = await LogOpener.CreateAsync(target, StandaloneLog.Identity, BeginAsync, options);
-        await target.DeleteAsync(Marker);
+        await LogOpener.CopyAsync(target, StandaloneLog.Identity, BeginAsync, options);
         return source.Metadata.Revision;
 
         async ValueTask<(HardState, Snapshot?)> BeginAsync(ValueFiles files)
         {
-            (await target.OpenAsync(Marker, create: true)).Dispose();
-            await target.SyncAsync();
             var scale = member.Store.Scale;
             var segmentBytes = (int)Math.Min(scale.SegmentBytes, member.Memory.Plan.BacklogBytes);
             var (import, reader) = (new SnapshotImport(scale with { SegmentBytes = segmentBytes }), new ValueReader());

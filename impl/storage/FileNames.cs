@@ -8,6 +8,9 @@ internal static class FileNames
     /// <summary>The file with the identity of the store's owner.</summary>
     public const string Identity = "meta";
 
+    /// <summary>The first file of a copy, which is renamed to <see cref="Identity"/> when the copy is whole.</summary>
+    public const string UnfinishedCopy = "unfinished-copy";
+
     /// <summary>The file of zeros that <see cref="DiskSpace"/> deletes when the disk is full.</summary>
     public const string Reserve = "vigil.reserve";
 
@@ -52,16 +55,21 @@ internal static class FileNames
             ? (index, term)
             : null;
 
-    public static bool IsTemporary(string name) =>
+    public static bool IsTemporary(string name) => FinalOf(name) != name;
+
+    /// <summary>The name that a temporary file of the store gets at the end; any other name is unchanged.</summary>
+    public static string FinalOf(string name) =>
         name.EndsWith(TemporaryEnd, StringComparison.Ordinal)
-        && name.LastIndexOf('.', name.Length - TemporaryEnd.Length - 1) is > 0 and var dot
-        && IsWhole(name[..dot]);
+        && name.AsSpan(..^TemporaryEnd.Length).LastIndexOf('.') is > 0 and var dot
+        && IsWhole(name[..dot])
+            ? name[..dot]
+            : name;
 
     /// <summary>Whether a name belongs to one of the store's files.</summary>
-    public static bool IsOurs(string name) => IsWhole(name) || IsTemporary(name);
+    public static bool IsOurs(string name) => IsWhole(FinalOf(name));
 
     private static bool IsWhole(string name) =>
-        name is Identity or Reserve or RevisionTimes
+        name is Identity or UnfinishedCopy or Reserve or RevisionTimes
         || (ReadSegment(name) ?? ReadValues(name)) is not null || ReadSnapshot(name) is not null;
 
     private static long? ReadNumbered(string name, string end) =>

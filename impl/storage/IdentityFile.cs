@@ -14,7 +14,7 @@ internal static class IdentityFile
 
     private static ReadOnlySpan<byte> Magic => "VIGILDIR"u8;
 
-    public static ValueTask WriteAsync(AtomicFileWriter atomicWriter, StorageIdentity identity)
+    public static ValueTask WriteAsync(AtomicFileWriter atomicWriter, string name, StorageIdentity identity)
     {
         var bytes = new byte[Bytes];
         Magic.CopyTo(bytes);
@@ -22,7 +22,7 @@ internal static class IdentityFile
         BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(12), identity.ClusterId);
         BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(20), identity.MemberId);
         BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(28), Checksum.Of(bytes.AsSpan(0, 28)));
-        return atomicWriter.WriteAsync(FileNames.Identity, bytes);
+        return atomicWriter.WriteAsync(name, bytes);
     }
 
     /// <summary>Reads the file, which must exist.</summary>

@@ -13,24 +13,25 @@ internal static class LogOpener
     /// was acknowledged yet. <c>CreateAsync</c> may be called then.
     /// </returns>
     /// <exception cref="StorageException">
-    /// The disk has other files, or the store is corrupt or has a newer format.
+    /// The disk has other files or an unfinished copy, or the store is corrupt or has a newer format.
     /// </exception>
     /// <exception cref="IOException">The disk can't be read.</exception>
     public static async ValueTask<StorageIdentity?> IdentityAsync(IDisk disk)
     {
         var names = await disk.ListAsync();
+        if (names.Contains(FileNames.UnfinishedCopy))
+        {
+            throw Refusals.UnfinishedCopy(disk);
+        }
+
         if (names.Contains(FileNames.Identity))
         {
             return await IdentityFile.ReadAsync(disk);
         }
 
-        if (names.FirstOrDefault(name => !FileNames.IsOurs(name) && !FileDisk.IsIncidental(name)) is { } foreign)
-        {
-            throw Refusals.Foreign(disk, foreign);
-        }
+        RefuseForeign(disk, names);
 
-        // An unfinished creation leaves at most one segment without batches; anything else was written by a running
-        // member.
+        // An unfinished creation leaves no values, and at most one segment without batches.
         foreach (var name in names.Where(name => FileNames.ReadSegment(name) is not null))
         {
             using var file = new FileWindow(await disk.OpenAsync(name, create: false), StorageScale.Default);
@@ -40,7 +41,9 @@ internal static class LogOpener
             }
         }
 
-        return null;
+        return names.FirstOrDefault(name => FileNames.ReadValues(FileNames.FinalOf(name)) is not null) is { } values
+            ? throw Refusals.ValuesWithoutIdentity(disk, values)
+            : null;
     }
 
     /// <summary>Creates a store on a disk without one. It exists, durably, only once this returns.</summary>
@@ -51,24 +54,9 @@ internal static class LogOpener
     /// <param name="options">The configuration.</param>
     /// <exception cref="StorageException">The disk is not empty, or another process uses it.</exception>
     /// <exception cref="IOException">The disk failed, and has no store.</exception>
-    public static ValueTask<LogStore> CreateAsync(
-        IDisk disk, StorageIdentity identity, HardState hardState, Snapshot? founding, StorageOptions options) =>
-        CreateAsync(disk, identity, _ => new((hardState, founding)), options);
-
-    /// <summary>Creates a store whose first snapshot has files of values.</summary>
-    /// <param name="disk">Empty, or with the remains of an unfinished creation.</param>
-    /// <param name="identity">The identity of the store's owner.</param>
-    /// <param name="begin">Writes the files, and returns the initial hard state and the snapshot.</param>
-    /// <param name="options">The configuration.</param>
-    /// <exception cref="StorageException">The disk is not empty, or another process uses it.</exception>
-    /// <exception cref="IOException">The disk failed, and has no store.</exception>
     public static async ValueTask<LogStore> CreateAsync(
-        IDisk disk,
-        StorageIdentity identity,
-        Func<ValueFiles, ValueTask<(HardState, Snapshot?)>> begin,
-        StorageOptions options)
+        IDisk disk, StorageIdentity identity, HardState hardState, Snapshot? founding, StorageOptions options)
     {
-        Invariant.Holds(identity is { ClusterId: not 0, MemberId: not 0 }, "The cluster ID or the member ID is 0.");
         var held = await LockAsync(disk);
         try
         {
@@ -80,25 +68,10 @@ internal static class LogOpener
             await ClearAsync(disk);
             var atomicWriter = new AtomicFileWriter(disk, options);
             await atomicWriter.SyncNamesAsync();
-            var (hardState, founding) = await BeginAsync(disk, atomicWriter, begin);
-            if (founding is not null)
-            {
-                await SnapshotFile.WriteAsync(atomicWriter, identity.ClusterId, founding);
-            }
-
-            var header = new SegmentHeader
-            {
-                Identity = identity,
-                Sequence = 1,
-                Restarts = true,
-                FirstIndex = (founding?.Index ?? 0) + 1,
-                PreviousTerm = founding?.Term ?? 0,
-                HardState = hardState,
-            };
-            (await SegmentWriter.CreateAsync(disk, atomicWriter, header, options)).Dispose();
+            await BeginLogAsync(disk, atomicWriter, identity, (hardState, founding), options);
 
             // Must be last: it marks the directory as a member's, whose content is never deleted.
-            await IdentityFile.WriteAsync(atomicWriter, identity);
+            await IdentityFile.WriteAsync(atomicWriter, FileNames.Identity, identity);
             return (await OpenLockedAsync(disk, identity, options, held)).Store;
         }
         catch
@@ -106,6 +79,37 @@ internal static class LogOpener
             held.Dispose();
             throw;
         }
+    }
+
+    /// <summary>Creates a store from existing data. Until it is complete and durable, it can't be opened.</summary>
+    /// <param name="disk">Empty, or with the remains of an unfinished creation or copy.</param>
+    /// <param name="identity">The identity of the store's owner.</param>
+    /// <param name="write">Writes the files of values, and returns the initial hard state and the snapshot.</param>
+    /// <param name="options">The configuration.</param>
+    /// <exception cref="StorageException">The disk is not empty, or another process uses it.</exception>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public static async ValueTask CopyAsync(
+        IDisk disk,
+        StorageIdentity identity,
+        Func<ValueFiles, ValueTask<(HardState, Snapshot?)>> write,
+        StorageOptions options)
+    {
+        // The first check keeps the lock from adding its file to a directory that is refused.
+        await CheckTargetAsync(disk);
+        using var held = await LockAsync(disk);
+        await CheckTargetAsync(disk);
+
+        (await disk.OpenAsync(FileNames.UnfinishedCopy, create: true)).Dispose();
+        await ClearAsync(disk);
+        var atomicWriter = new AtomicFileWriter(disk, options);
+        await atomicWriter.SyncNamesAsync();
+        using var values = new ValueFiles(disk, atomicWriter);
+        await BeginLogAsync(disk, atomicWriter, identity, await write(values), options);
+
+        // One rename removes the mark and adds the identity, so the directory always has exactly one of them.
+        await IdentityFile.WriteAsync(atomicWriter, FileNames.UnfinishedCopy, identity);
+        await disk.RenameAsync(FileNames.UnfinishedCopy, FileNames.Identity);
+        await atomicWriter.SyncNamesAsync();
     }
 
     /// <summary>
@@ -165,25 +169,55 @@ internal static class LogOpener
         }
     }
 
-    /// <summary>Leaves no file if the initial state turns out to be invalid.</summary>
-    private static async ValueTask<(HardState, Snapshot?)> BeginAsync(
-        IDisk disk, AtomicFileWriter atomicWriter, Func<ValueFiles, ValueTask<(HardState, Snapshot?)>> begin)
+    private static async ValueTask BeginLogAsync(
+        IDisk disk,
+        AtomicFileWriter atomicWriter,
+        StorageIdentity identity,
+        (HardState HardState, Snapshot? Snapshot) first,
+        StorageOptions options)
     {
-        try
+        Invariant.Holds(identity is { ClusterId: not 0, MemberId: not 0 }, "The cluster ID or the member ID is 0.");
+        if (first.Snapshot is not null)
         {
-            using var values = new ValueFiles(disk, atomicWriter);
-            return await begin(values);
+            await SnapshotFile.WriteAsync(atomicWriter, identity.ClusterId, first.Snapshot);
         }
-        catch (InvalidDataException)
+
+        var header = new SegmentHeader
         {
-            await ClearAsync(disk);
-            throw;
+            Identity = identity,
+            Sequence = 1,
+            Restarts = true,
+            FirstIndex = (first.Snapshot?.Index ?? 0) + 1,
+            PreviousTerm = first.Snapshot?.Term ?? 0,
+            HardState = first.HardState,
+        };
+        (await SegmentWriter.CreateAsync(disk, atomicWriter, header, options)).Dispose();
+    }
+
+    private static async ValueTask CheckTargetAsync(IDisk disk)
+    {
+        var names = await disk.ListAsync();
+        if (names.Contains(FileNames.UnfinishedCopy) && !names.Contains(FileNames.Identity))
+        {
+            RefuseForeign(disk, names);
+        }
+        else if (await IdentityAsync(disk) is not null)
+        {
+            throw Refusals.Used(disk);
+        }
+    }
+
+    private static void RefuseForeign(IDisk disk, IReadOnlyList<string> names)
+    {
+        if (names.FirstOrDefault(name => !FileNames.IsOurs(name) && !FileDisk.IsIncidental(name)) is { } foreign)
+        {
+            throw Refusals.Foreign(disk, foreign);
         }
     }
 
     private static async ValueTask ClearAsync(IDisk disk)
     {
-        foreach (var name in (await disk.ListAsync()).Where(FileNames.IsOurs))
+        foreach (var name in (await disk.ListAsync()).Where(FileNames.IsOurs).Except([FileNames.UnfinishedCopy]))
         {
             await disk.DeleteAsync(name);
         }

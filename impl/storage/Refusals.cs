@@ -42,6 +42,14 @@ internal static class Refusals
     public static StorageException WithoutIdentity(IDisk disk, string file) => Missing(
         disk, $"{FileNames.Identity} is missing although {file} exists, so it is unknown which member's data this is");
 
+    public static StorageException UnfinishedCopy(IDisk disk) => new(
+        $"{disk.Name} has a part of the data, from a restore or backup that has not finished. Nothing was changed."
+        + " Repeat the restore, migration or backup with the same directory, or wait for it if it is still running.");
+
+    public static StorageException ValuesWithoutIdentity(IDisk disk, string file) => new(
+        $"{disk.Name}: {FileNames.Identity} is missing although {file} exists, so the directory is damaged, or is from"
+        + " a restore or backup that has not finished. Nothing was changed. Restore a backup to an empty directory.");
+
     public static StorageException OtherIdentity(
         IDisk disk, string file, StorageIdentity found, StorageIdentity wanted) => new(
         $"{disk.Name}: {file} belongs to member {found.MemberId:x} in cluster {found.ClusterId:x}, but this is member"
@@ -52,7 +60,10 @@ internal static class Refusals
     public static StorageException Used(IDisk disk) => new(
         $"{disk.Name} holds a member's data already. Nothing was changed. Start that member, or specify an"
         + " empty directory.",
-        StorageError.NotEmpty);
+        StorageError.NotEmpty)
+    {
+        LibraryMessage = $"{disk.Name} already contains a store. Back up into a new directory.",
+    };
 
     public static StorageException InUse(IDisk disk) => new(
         $"{disk.Name} is in use by another process, or is already open in this process. Nothing was changed. Stop that"

@@ -4,6 +4,7 @@ using Vigil.Replica;
 using Vigil.Seams.Hosting;
 using Vigil.Server.Hosting;
 using Vigil.Server.Hosting.Migration;
+using Vigil.Storage;
 
 namespace Vigil.Cli.Commands;
 
@@ -48,14 +49,19 @@ internal static class BackupFile
         string path,
         bool mayHaveLostWrites)
     {
-        if (!IsFree(directory))
-        {
-            throw new CliException($"""data-dir "{directory}" not empty or could not be read""");
-        }
-
         try
         {
-            await backup.RestoreAsync(MemberDirectory.Open(directory), cluster, member, bump, mayHaveLostWrites);
+            var disk = MemberDirectory.Open(directory, FileNames.UnfinishedCopy);
+            if (FileDisk.FindForeignDirectory(directory) is { } foreign && await LogOpener.IdentityAsync(disk) is null)
+            {
+                throw Refusals.Foreign(disk, foreign);
+            }
+
+            await backup.RestoreAsync(disk, cluster, member, bump, mayHaveLostWrites);
+        }
+        catch (StorageException e)
+        {
+            throw new CliException($"""data-dir "{directory}" not empty or could not be read: {e.Message}""");
         }
         catch (InvalidDataException e)
         {
@@ -63,8 +69,7 @@ internal static class BackupFile
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new CliException(
-                $"could not write {directory}: {e.Message}; fix the cause, and restore to an empty directory");
+            throw new CliException($"could not write {directory}: {e.Message}; fix the cause, and repeat the command");
         }
     }
 
@@ -92,22 +97,6 @@ internal static class BackupFile
                 $"Warning: the new cluster has the members {string.Join(", ", backup.Members.Select(one => one.Name))},"
                 + " as listed in etcd's database. If etcdctl member list shows fewer members, migrate again with"
                 + " --initial-cluster");
-        }
-    }
-
-    /// <summary>
-    /// Whether a directory does not exist or is empty, apart from <c>lost+found</c>; false if it can't be read.
-    /// </summary>
-    private static bool IsFree(string directory)
-    {
-        try
-        {
-            return !Directory.Exists(directory) || Directory.EnumerateFileSystemEntries(directory)
-                .All(path => Path.GetFileName(path) == FileDisk.LostAndFound);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return false;
         }
     }
 

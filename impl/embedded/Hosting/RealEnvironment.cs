@@ -39,12 +39,8 @@ internal static class RealEnvironment
         StoreEngine engine, string directory, CancellationToken cancellationToken)
     {
         engine.ThrowIfEnded(cancellationToken);
-        var disk = await OpenDirectoryAsync(directory);
-        return await LogOpener.IdentityAsync(disk) is null
-            ? await engine.BackupAsync(disk, cancellationToken)
-            : throw new StorageException(
-                $"{disk.Name} already contains a store. Back up into a new directory.",
-                StorageError.NotEmpty);
+        var disk = await OpenDirectoryAsync(directory, FileNames.UnfinishedCopy);
+        return await engine.BackupAsync(disk, cancellationToken);
     }
 
     private static async Task<StoreEngine> OpenEngineAsync(
@@ -56,20 +52,23 @@ internal static class RealEnvironment
         }
 
         var disk = await OpenDirectoryAsync(directory);
+
+        // The lock would add its file to a directory that is refused.
+        await LogOpener.IdentityAsync(disk);
         await CheckLockAsync(disk);
         var environment = Instance with { Storage = new() { ReadDisk = disk.MeasureSpace } };
         return await StoreEngine.OpenAsync(disk, options, environment, cancellationToken);
     }
 
-    private static async Task<FileDisk> OpenDirectoryAsync(string directory)
+    private static async Task<FileDisk> OpenDirectoryAsync(string directory, string? firstFile = null)
     {
         if (File.Exists(directory))
         {
             throw new IOException($"{Path.GetFullPath(directory)} is a file. Specify a directory for the store.");
         }
 
-        var disk = new FileDisk(directory);
-        return await LogOpener.IdentityAsync(disk) is null && FileDisk.FindForeignDirectory(disk.Name) is { } foreign
+        var disk = new FileDisk(directory, firstFile);
+        return FileDisk.FindForeignDirectory(disk.Name) is { } foreign && await LogOpener.IdentityAsync(disk) is null
             ? throw Refusals.Foreign(disk, foreign)
             : disk;
     }

@@ -26,8 +26,8 @@ public sealed partial class VigilStore
     /// <param name="options">The settings, or <see langword="null"/> to use the defaults.</param>
     /// <param name="cancellationToken">A token that cancels the operation.</param>
     /// <exception cref="Storage.StorageException">
-    /// The directory is in use, is damaged, contains other files, or belongs to a cluster with several members.
-    /// <see cref="Storage.StorageException.Error"/> tells which.
+    /// The directory is in use, is damaged, contains other files or an unfinished copy, or belongs to a cluster with
+    /// several members. <see cref="Storage.StorageException.Error"/> tells which.
     /// </exception>
     /// <exception cref="IOException">The directory cannot be created, read or written.</exception>
     [OverloadResolutionPriority(1)] // Otherwise `new() { ... }` would be taken for a CancellationToken.
@@ -48,7 +48,10 @@ public sealed partial class VigilStore
     /// </param>
     /// <param name="cancellationToken">A token that cancels the operation.</param>
     /// <returns>The revision of the copy, which includes all writes that completed before this call.</returns>
-    /// <remarks>If the operation fails or is canceled, delete the directory.</remarks>
+    /// <remarks>
+    /// A copy that has not finished can't be opened, and you can repeat the call with the same directory. To check a
+    /// copy, open it with <see cref="VigilStoreOptions.ReadOnly"/>. Opening it without that option restores it.
+    /// </remarks>
     /// <exception cref="Storage.StorageException">The directory is not empty, or a file is unreadable.</exception>
     /// <exception cref="IOException">The directory cannot be created or written.</exception>
     /// <exception cref="NotSupportedException">The store is on a server.</exception>

@@ -16,7 +16,7 @@ namespace Vigil.Seams.Hosting;
 public sealed class FileDisk : IDisk
 {
     /// <summary>The directory that Linux creates in the root of a file system, which may be a data directory.</summary>
-    internal const string LostAndFound = "lost+found";
+    private const string LostAndFound = "lost+found";
 
     /// <summary>EROFS.</summary>
     private const int ReadOnlyFileSystem = 30;
@@ -34,11 +34,34 @@ public sealed class FileDisk : IDisk
     /// <remarks>If the directory does not exist, it is created so that only its owner can access it.</remarks>
     /// <exception cref="IOException">The directory cannot be created, or the path refers to a file.</exception>
     public FileDisk(string path)
+        : this(path, firstFile: null)
     {
+    }
+
+    /// <summary>Opens a directory. If it must be created, it never exists without a file, which is empty.</summary>
+    internal FileDisk(string path, string? firstFile)
+    {
+        const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+
         ArgumentException.ThrowIfNullOrEmpty(path);
         _path = Path.GetFullPath(path);
-        Refused(() => Durable.CreateDirectory(
-            _path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute));
+        var final = Path.TrimEndingDirectorySeparator(_path);
+        Refused(() =>
+        {
+            if (firstFile is null || Path.Exists(final) || Path.GetDirectoryName(final) is not { } parent)
+            {
+                Durable.CreateDirectory(final, OwnerOnly);
+                return;
+            }
+
+            // After a crash, the next attempt uses the same temporary directory.
+            var temporary = Path.Combine(parent, $".{Path.GetFileName(final)}.{firstFile}");
+            Durable.CreateDirectory(temporary, OwnerOnly);
+            CreatePrivate(Path.Combine(temporary, firstFile));
+            Durable.SyncDirectory(temporary);
+            Directory.Move(temporary, final);
+            Durable.SyncDirectory(parent);
+        });
     }
 
     /// <inheritdoc/>

@@ -144,7 +144,7 @@ internal sealed class Backup
         MemberIds.OfRestored(cluster.ClusterId, Snapshot.Revision + bump);
 
     /// <summary>Creates the initial data directory of a member of a new cluster; each member needs its own.</summary>
-    /// <param name="disk">An empty directory.</param>
+    /// <param name="disk">An empty directory, or one with an unfinished copy.</param>
     /// <param name="cluster">The new cluster.</param>
     /// <param name="member">The member that the directory is for.</param>
     /// <param name="bump">
@@ -161,7 +161,7 @@ internal sealed class Backup
     {
         var store = bump > 0 ? Snapshot.Bump(bump) : Snapshot;
         var identity = new StorageIdentity(ClusterIdOf(cluster, bump), member.ID);
-        using var storage = await LogOpener.CreateAsync(disk, identity, BeginAsync, new StorageOptions());
+        await LogOpener.CopyAsync(disk, identity, BeginAsync, new StorageOptions());
 
         async ValueTask<(HardState, Snapshot?)> BeginAsync(ValueFiles files)
         {

@@ -10,13 +10,15 @@ namespace Vigil.Server.Hosting;
 internal static class MemberDirectory
 {
     /// <summary>Opens the directory; creates it with access for its owner only if it does not exist.</summary>
+    /// <param name="path">The directory.</param>
+    /// <param name="firstFile">A file that a new directory has from the start; null for none.</param>
     /// <exception cref="StartException">There can't be a directory with this path.</exception>
     /// <exception cref="IOException">The disk failed or is full.</exception>
-    public static FileDisk Open(string path)
+    public static FileDisk Open(string path, string? firstFile = null)
     {
         try
         {
-            return new FileDisk(path);
+            return new FileDisk(path, firstFile);
         }
         catch (IOException e) when (!DiskErrors.IsUnrelatedToPath(e))
         {

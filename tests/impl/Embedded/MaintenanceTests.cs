@@ -2,6 +2,7 @@ using Microsoft.Extensions.Time.Testing;
 using Vigil.Core;
 using Vigil.Embedded;
 using Vigil.Embedded.Hosting;
+using Vigil.Seams.Hosting;
 using Vigil.Storage;
 using Vigil.Tests.Support;
 using Xunit;
@@ -31,6 +32,22 @@ public sealed class MaintenanceTests : IDisposable
         await using var copy = await VigilStore.OpenAsync(Data);
         Assert.Equal("old", $"{(await copy.GetAsync(new RangeOp("a") { Revision = 2 })).Kvs[0].Value}");
         Assert.Equal(1, (await copy.RevokeLeaseAsync(lease.Id)).Deleted);
+    }
+
+    [Fact]
+    public async Task A_backup_that_has_only_created_its_directory_is_refused_and_can_be_repeated()
+    {
+        _ = new FileDisk(Data, FileNames.UnfinishedCopy);
+        var refusal = await Assert.ThrowsAsync<StorageException>(() => VigilStore.OpenAsync(Data));
+        Assert.Contains("backup that has not finished", refusal.Message, StringComparison.Ordinal);
+
+        await using var store = VigilStore.CreateInMemory();
+        await store.PutAsync("a", "1");
+        await store.BackupAsync(Data);
+
+        await using var copy = await VigilStore.OpenAsync(Data, ReadOnly);
+        Assert.Equal("1", await copy.GetStringAsync("a"));
+        Assert.Equal([Data], Directory.GetFileSystemEntries(Path.GetDirectoryName(Data)!));
     }
 
     [Fact]
