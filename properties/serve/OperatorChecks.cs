@@ -64,7 +64,7 @@ internal sealed class OperatorChecks(SimWorld world, ServeCluster cluster, Serve
         await using var client = VigilChannel.Connect("http://spare:2379");
         var after = await client.GetAsync(HttpChecks.All, default);
         Assert.Equal(before.Kvs, after.Kvs);
-        Assert.Equal(before.Header.Revision + Bump, after.Header.Revision);
+        Assert.InRange(after.Header.Revision - before.Header.Revision, Bump + 1, long.MaxValue);
 
         async Task ThenAsync(params string[] next)
         {

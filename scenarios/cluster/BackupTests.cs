@@ -44,8 +44,12 @@ public sealed class BackupTests : IDisposable
 
         // etcd's tools read the revision from the last record, before anything is written too.
         await Cli.RunAsync("--endpoints", restored.Endpoint, "snapshot", "save", file, "--etcd-format");
-        Assert.Matches("^[0-9a-f]+, 1005, ", await Cli.RunAsync("snapshot", "status", file));
-        Assert.Equal(1006, (await client.PutAsync("m", "4", Deadline.Token)).Header.Revision);
+        var status = await Cli.RunAsync("snapshot", "status", file);
+        var first = (await client.PutAsync("m", "4", Deadline.Token)).Header.Revision;
+        Assert.Matches($"^[0-9a-f]+, {first - 1}, ", status);
+
+        // A small bump doesn't replace the skip.
+        Assert.InRange(first, 1_000_000_000, 99_999_999_999_999);
 
         // A client that saw the old revision 6, which is a different one now, learns that its history is gone.
         var options = ClientWatchOptions.For(KeySelector.All) with { StartRevision = 6 };
@@ -59,7 +63,7 @@ public sealed class BackupTests : IDisposable
         Assert.Equal(1005, compacted.CompactRevision);
         await restored.Process.KillAsync();
         await restored.StartAsync();
-        Assert.Equal(1006, (await client.GetAsync("m", Deadline.Token)).Header.Revision);
+        Assert.Equal(first, (await client.GetAsync("m", Deadline.Token)).Header.Revision);
     }
 
     [Fact]
@@ -139,6 +143,8 @@ public sealed class BackupTests : IDisposable
         await RefusedAsync(1, "not an etcd or Vigil snapshot", "snapshot", "restore", file, "--skip-hash-check");
         await RefusedAsync(128, "snapshot restore requires exactly one argument", "snapshot", "restore");
         await RefusedAsync(128, "--mark-compacted required if", "snapshot", "restore", file, "--bump-revision", "5");
+        await RefusedAsync(
+            128, "must be between 0 and", "snapshot", "restore", file, "--bump-revision", $"{long.MaxValue}");
         await RefusedAsync(1, "no such file or directory", "snapshot", "status", _directory.In("none"));
         Assert.False(Directory.Exists(_directory.In("r")));
 

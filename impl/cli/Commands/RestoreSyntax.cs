@@ -8,6 +8,9 @@ namespace Vigil.Cli.Commands;
 /// <summary>The flags of <c>snapshot restore</c>, the same as etcdutl's.</summary>
 internal sealed class RestoreSyntax
 {
+    /// <summary>The limit of the integers that clients with floating-point numbers can read.</summary>
+    private const long MaxBump = 1L << 53;
+
     private readonly Option<string> _dataDir =
         new("--data-dir") { Description = "The directory to write; it must be empty or not exist" };
     private readonly Option<string> _name = Text("--name", "The member's name", "default");
@@ -28,7 +31,7 @@ internal sealed class RestoreSyntax
         "--skip-hash-check", "Accept the file even if its checksum is missing or wrong");
     private readonly Option<long> _bump = new("--bump-revision")
     {
-        Description = "Increase the revision by this amount; choose more than the number of writes since the snapshot",
+        Description = "Increase the revision by at least this amount",
         HelpName = "count",
     };
     private readonly Option<bool> _mark = Flag.Create(
@@ -64,9 +67,9 @@ internal sealed class RestoreSyntax
     public long ReadBump(ParseResult parsed)
     {
         var bump = parsed.GetValue(_bump);
-        if (bump < 0)
+        if (bump is < 0 or > MaxBump)
         {
-            throw CliException.BadArguments($"--bump-revision is {bump}; it must not be negative");
+            throw CliException.BadArguments($"--bump-revision is {bump}; it must be between 0 and {MaxBump}");
         }
 
         return parsed.GetValue(_mark) == bump > 0

@@ -77,7 +77,7 @@ internal sealed class ClusterNode : ICluster
         _leadership = new Leadership(_raft, options, _leaderless, parts.Time);
         _proposals = new Proposals(Id, _raft, parts, options, _waiters, _mailbox)
         {
-            IsRestored = () => _machine.IsRestored,
+            RestoredRevision = () => _machine.IsRestored ? _machine.Store.CurrentRevision : null,
         };
         _reads = new Reads(_raft, _machine, parts, options, _waiters, _mailbox, _watch);
         _snapshots = new SnapshotSaver(_raft, _machine, parts.Storage, options, _mailbox, _supervisor, parts.Time);

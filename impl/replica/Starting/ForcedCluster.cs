@@ -22,6 +22,9 @@ internal sealed class ForcedCluster
     private readonly Recovered _recovered;
     private readonly (long Term, long Index) _end;
 
+    /// <summary>The store's revision at the end of the log, if every entry makes a revision.</summary>
+    private readonly long _maxRevision;
+
     /// <summary>The members that the log has added and not removed.</summary>
     private readonly SortedDictionary<ulong, Api.Member> _members;
 
@@ -34,6 +37,10 @@ internal sealed class ForcedCluster
         var snapshot = recovered.Snapshot ?? throw Refusal("this member has received no data; use another member");
         (_cluster, _self, _recovered) = (identity.ClusterId, identity.MemberId, recovered);
         _end = recovered.Entries is [.., var last] ? (last.Term, last.Index) : (snapshot.Term, snapshot.Index);
+        _maxRevision = recovered.Entries.Where(entry => entry.Index > snapshot.Index).Aggregate(
+            MemberSnapshot.Of(snapshot).Store.Metadata.Revision,
+            static (revision, entry) =>
+                EntryContent.FindSkip(entry) is { } skip ? NewHistory.FirstRevision(skip, revision) : revision + 1);
         var logged = new LoggedMembers(recovered);
         (_members, _ever) = (logged.Current, logged.Ever);
         if (!_members.ContainsKey(_self))
@@ -48,7 +55,7 @@ internal sealed class ForcedCluster
     /// <summary>Creates the entry that skips the revisions which only the lost members may have had.</summary>
     public Proposal ProposeSkip(TimeProvider time, IEntropy entropy)
     {
-        var skip = NewHistory.Propose(time);
+        var skip = NewHistory.Propose(time, _maxRevision);
         skip.IsForced = true;
         skip.Uncommitted = _recovered.Entries.Count(entry => entry.Index > _recovered.HardState.Commit
             && entry.Kind == EntryKind.Normal && StoreProposal.Is(entry.Data));

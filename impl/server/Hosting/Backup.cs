@@ -152,7 +152,7 @@ internal sealed class Backup
     /// unchanged.
     /// </param>
     /// <param name="mayHaveLostWrites">
-    /// Whether the source may have had later writes. Without a bump, the new cluster then skips their revisions.
+    /// Whether the source may have had later writes. The new cluster then skips their revisions, also after a bump.
     /// </param>
     /// <exception cref="InvalidDataException">The file's content is inconsistent.</exception>
     /// <exception cref="StorageException">The directory is not empty.</exception>
@@ -180,7 +180,7 @@ internal sealed class Backup
 
             // No member is created that could not start.
             _ = new WatchableStore().Build(manifest);
-            return cluster.Founding(manifest, Auth, isRestored: mayHaveLostWrites && bump == 0);
+            return cluster.Founding(manifest, Auth, isRestored: mayHaveLostWrites);
         }
     }
 

@@ -46,7 +46,7 @@ public sealed class SideFileTests
 
         Assert.Equal(["1", "2", "3"], await store.GetHistoryAsync("a").Select(put => $"{put.Kv.Value}").ToListAsync());
         Assert.Equal([4, 5], await store.GetHistoryAsync("b").Select(change => change.Kv.ModRevision).ToListAsync());
-        Assert.InRange((await store.PutAsync("a", "4")).Revision, 1_000_000_000, 1L << 53);
+        Assert.InRange((await store.PutAsync("a", "4")).Revision, 1_000_000_000, 99_999_999_999_999);
     }
 
     [Fact]

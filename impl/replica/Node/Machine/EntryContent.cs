@@ -64,6 +64,9 @@ internal readonly record struct EntryContent(StoreProposal? Command, Proposal? P
     /// <summary>The member whose attributes an entry publishes; null for other entries.</summary>
     public static ulong? FindPublisher(Entry entry) => FindProposal(entry)?.Member?.ID;
 
+    /// <summary>The skip that an entry proposes; null for other entries.</summary>
+    public static RevisionSkip? FindSkip(Entry entry) => FindProposal(entry)?.Skip;
+
     private static Proposal? FindProposal(Entry entry)
     {
         if (entry.Kind != EntryKind.Normal || entry.Data.IsEmpty || StoreProposal.Is(entry.Data))

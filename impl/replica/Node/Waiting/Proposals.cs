@@ -58,8 +58,8 @@ internal sealed class Proposals
         _sequences = new BootUniqueIds(parts.Time, parts.Entropy, "node.sequence");
     }
 
-    /// <summary>Gets <see cref="ReplicatedState.IsRestored"/>.</summary>
-    public required Func<bool> IsRestored { get; init; }
+    /// <summary>Gets the store's revision while <see cref="ReplicatedState.IsRestored"/>; otherwise null.</summary>
+    public required Func<long?> RestoredRevision { get; init; }
 
     /// <summary>The number of waiting proposals.</summary>
     public int Count => Volatile.Read(ref _count);
@@ -134,10 +134,10 @@ internal sealed class Proposals
     /// <summary>Passes the held proposals to Raft, if there is a leader.</summary>
     public void ProposeHeld()
     {
-        if (_raft.Role == RaftRole.Leader && _skipTerm < _raft.Term && IsRestored())
+        if (_raft.Role == RaftRole.Leader && _skipTerm < _raft.Term && RestoredRevision() is { } revision)
         {
             // Before any command. Nobody waits for it: if it is lost, the next leader proposes its own.
-            var skip = NewHistory.Propose(_time);
+            var skip = NewHistory.Propose(_time, revision);
             var data = new Proposal { Origin = _origin, Sequence = NextSequence(), Skip = skip }.ToByteArray();
             _skipTerm = _raft.Propose([data]) ? _raft.Term : _skipTerm;
         }

@@ -95,6 +95,9 @@ internal sealed class MemberHost : ServerHost
     /// <remarks>The linearizability oracle needs consecutive revisions, so its faults force without a loss.</remarks>
     public bool MayLackWrites { get; set; }
 
+    /// <summary>How far the wall clock of the next process is behind when the process starts.</summary>
+    public TimeSpan ClockLag { get; set; }
+
     /// <summary>The names of the files of values on the disk.</summary>
     public IReadOnlyList<string> ValueFiles => [.. Disk.Names.Where(name => FileNames.ReadValues(name) is not null)];
 
@@ -157,6 +160,7 @@ internal sealed class MemberHost : ServerHost
         Process = _scheduler.NewProcess(Name, _nature.Drift);
         Process.EntropyOffset = ServerNames.PlaceOf(Name);
         Process.OnFailure = _plan.OnFailure;
+        Process.Clock.Jump(-ClockLag);
         (_stop, _refusedAtStart) = (new CancellationTokenSource(), Disk.Refused);
         _startsWithCluster = _founding is not null && _scheduler.Now == _createdAt;
         _life = Process.Spawn(LifeName, RunAsync);
