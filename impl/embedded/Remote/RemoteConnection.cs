@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Client;
 using Vigil.Seams;
@@ -48,6 +49,16 @@ internal sealed class RemoteConnection(VigilClient client, bool ownsClient) : IA
         {
             yield return items.Current;
         }
+    }
+
+    /// <summary>Asks for the oldest readable revision. Returns 0 if the server doesn't report it.</summary>
+    /// <param name="key">Any key that the user may read.</param>
+    /// <param name="cancellationToken">Cancels the read.</param>
+    public async Task<long> AskOldestRevisionAsync(ByteString key, CancellationToken cancellationToken)
+    {
+        var probe = StoreMark.Probe(key);
+        probe.SeenRevision = 1;
+        return (await client.GetAsync(probe, cancellationToken)).OldestRevision;
     }
 
     public ValueTask DisposeAsync()

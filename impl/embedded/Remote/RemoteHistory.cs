@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Vigil.Client;
 using Vigil.Core;
 using Vigil.Replica;
 
@@ -19,7 +18,7 @@ internal sealed class RemoteHistory(RemoteBackend backend, RemoteConnection conn
     /// <summary>Finds the oldest readable revision, on etcd by bisection. It is 1 if nothing was compacted.</summary>
     public async Task<long> ReadOldestRevisionAsync(CancellationToken cancellationToken)
     {
-        if (await AskOldestRevisionAsync(cancellationToken) is > 0 and var oldest)
+        if (await connection.AskOldestRevisionAsync(key.ToWire(), cancellationToken) is > 0 and var oldest)
         {
             return oldest;
         }
@@ -46,7 +45,7 @@ internal sealed class RemoteHistory(RemoteBackend backend, RemoteConnection conn
     private async IAsyncEnumerable<Event> FollowAsync(
         long first, long last, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var isVigil = await AskOldestRevisionAsync(cancellationToken) > 0;
+        var isVigil = await connection.AskOldestRevisionAsync(key.ToWire(), cancellationToken) > 0;
         var lastChange = isVigil ? last : await FindLastChangeAsync(first - 1, last, cancellationToken);
         if (lastChange < first)
         {
@@ -75,14 +74,6 @@ internal sealed class RemoteHistory(RemoteBackend backend, RemoteConnection conn
                 yield break;
             }
         }
-    }
-
-    /// <returns>0 if the server doesn't report that revision.</returns>
-    private async Task<long> AskOldestRevisionAsync(CancellationToken cancellationToken)
-    {
-        var probe = StoreMark.Probe(key.ToWire());
-        probe.SeenRevision = 1;
-        return (await connection.Client.GetAsync(probe, cancellationToken)).OldestRevision;
     }
 
     /// <returns>The revision of the last put or delete; 0 if the key did not exist at any of the revisions.</returns>

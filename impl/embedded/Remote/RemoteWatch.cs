@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Grpc.Core;
 using Vigil.Client;
 using Vigil.Core;
 using Vigil.Replica;
@@ -56,7 +57,7 @@ internal sealed class RemoteWatch : IStoreWatch
         };
         await using var responses =
             _connection.Client.WatchAsync(options, cancellationToken).GetAsyncEnumerator(cancellationToken);
-        while (await MoveNextAsync(responses))
+        while (await MoveNextAsync(responses, options.Range, cancellationToken))
         {
             var response = responses.Current;
             _connection.Revisions.Observe(response.Header);
@@ -67,7 +68,8 @@ internal sealed class RemoteWatch : IStoreWatch
         }
     }
 
-    private async ValueTask<bool> MoveNextAsync(IAsyncEnumerator<Api.WatchResponse> responses)
+    private async ValueTask<bool> MoveNextAsync(
+        IAsyncEnumerator<Api.WatchResponse> responses, KeySelector range, CancellationToken cancellationToken)
     {
         try
         {
@@ -80,8 +82,24 @@ internal sealed class RemoteWatch : IStoreWatch
         }
         catch (WatchCompactedException e)
         {
-            _connection.Revisions.Observe(e.Response.Header, e.CompactRevision);
+            var isCompacted = await IsCompactedAsync(e.CompactRevision, range, cancellationToken);
+            _connection.Revisions.Observe(e.Response.Header, isCompacted ? e.CompactRevision : 0);
             throw _options.CompactedAt(e.CompactRevision, e);
+        }
+    }
+
+    /// <summary>A watch at a skipped revision gets the same error, although the earlier history is readable.</summary>
+    private async Task<bool> IsCompactedAsync(long revision, KeySelector range, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var oldest = await _connection.AskOldestRevisionAsync(range.Key, cancellationToken);
+            return oldest == 0 || oldest >= revision;
+        }
+        catch (RpcException)
+        {
+            // The caller needs the error of the watch, not that of this read.
+            return false;
         }
     }
 }
