@@ -60,6 +60,7 @@ internal sealed class Browser : IAsyncDisposable
         {
             ExecutablePath = Tool.PathOf(Tool.Chromium),
             Headless = true,
+            AcceptInsecureCerts = true,
             Args = Flags,
             DefaultViewport = new ViewPortOptions { Width = width, Height = height },
             Timeout = Hang.Milliseconds,

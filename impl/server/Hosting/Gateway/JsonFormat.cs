@@ -39,10 +39,6 @@ internal static class JsonFormat
         return text.WrittenMemory;
     }
 
-    /// <summary>Whether etcd's responses have a field too. Strict parsers would reject the others.</summary>
-    public static bool IsOfEtcd(FieldDescriptor field) =>
-        field.Name is not ("epoch" or "contains_seen" or "oldest_revision");
-
     /// <summary>Writes a message at once.</summary>
     public static void Write(Utf8JsonWriter writer, IMessage message) =>
         PacedEncoder.RunAll(WriteMessage(writer, message));
@@ -75,7 +71,9 @@ internal static class JsonFormat
         foreach (var field in message.Descriptor.Fields.InFieldNumberOrder())
         {
             var value = unread?.Field == field.FieldNumber ? unread.Value.Value : field.Accessor.GetValue(message);
-            if (!IsDefault(value) && IsOfEtcd(field))
+
+            // Strict parsers would reject the epoch. Vigil's other fields appear only if the request asks for them.
+            if (field.Name != "epoch" && (field.HasPresence ? field.Accessor.HasValue(message) : !IsDefault(value)))
             {
                 writer.WritePropertyName(field.Name);
                 foreach (var step in WriteValue(writer, field, value))

@@ -140,12 +140,10 @@ internal sealed class GatewayCheck(Action<Law, string> fail) : Interceptor
         }
     }
 
-    /// <summary>Removes the fields that etcd's JSON doesn't have.</summary>
+    /// <summary>Removes the epochs, which etcd's JSON doesn't have.</summary>
     private static void ClearOwnFields(IMessage message)
     {
         (message as Api.ResponseHeader)?.Epoch = 0;
-        (message as Api.RangeResponse)?.ClearContainsSeen();
-        (message as Api.RangeResponse)?.OldestRevision = 0;
         var values = message.Descriptor.Fields.InDeclarationOrder().Select(field => field.Accessor.GetValue(message));
         foreach (var part in values.SelectMany(static value => value as IEnumerable<object> ?? [value]))
         {

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Vigil.Client;
 using Vigil.Client.Hosting;
+using Vigil.Server;
 using Vigil.Server.Hosting;
 using Vigil.Tests.Support;
 
@@ -39,7 +40,9 @@ internal sealed class TlsServer : IAsyncDisposable
     /// <summary>Starts the server.</summary>
     /// <param name="own">Its certificate; null for a valid one.</param>
     /// <param name="more">Changes the TLS options.</param>
-    public async Task StartAsync((string Cert, string Key)? own = null, Func<TlsOptions, TlsOptions>? more = null)
+    /// <param name="auth">Its options for users; null for the defaults.</param>
+    public async Task StartAsync(
+        (string Cert, string Key)? own = null, Func<TlsOptions, TlsOptions>? more = null, AuthOptions? auth = null)
     {
         var (cert, key) = own ?? Authority.Issue("server");
         var tls = new TlsOptions { CertFile = cert, KeyFile = key };
@@ -49,6 +52,7 @@ internal sealed class TlsServer : IAsyncDisposable
                 InMemory = true,
                 ListenClientUrls = ["https://127.0.0.1:0"],
                 Tls = more?.Invoke(tls) ?? tls,
+                Auth = auth ?? new AuthOptions(),
                 Logging = Log.To,
             },
             Token);

@@ -5,6 +5,7 @@ using Vigil.Client.Hosting;
 using Vigil.Server;
 using Vigil.Server.Hosting;
 using Vigil.Sim.Audit;
+using Vigil.Tests.Impl.Cli;
 using Vigil.Tests.Support;
 using Xunit;
 using static Vigil.Tests.Impl.Server.Ui.UiSteps;
@@ -67,7 +68,8 @@ public sealed class UiFreshnessTests : IAsyncLifetime
             await client.PutAsync("k", "lost", Token);
             await client.CompactAsync((await client.PutAsync("k", "kept", Token)).Header.Revision, Token);
         });
-        await ShowsAsync(browser, "changes", "from revision 3 until revision 4 were compacted", "kept");
+        await ShowsAsync(browser, "notices", "changes of revision 3 were compacted");
+        await ShowsAsync(browser, "changes", "kept");
 
         // The same flags give the same cluster ID, and the revision is higher. Only the last put differs.
         await WhileAwayAsync("other", async client =>
@@ -82,6 +84,41 @@ public sealed class UiFreshnessTests : IAsyncLifetime
         await using var empty = await RestartAsync();
         await empty.PutAsync("k", "in memory", Token);
         await ShowsAsync(browser, "changes", "in memory");
+    }
+
+    /// <summary>Both restores have the same cluster ID, and the lost revision looks like a compacted one.</summary>
+    [Fact]
+    public async Task The_notice_of_a_repeated_restore_outlasts_the_rows()
+    {
+        var backup = Path.Combine(_folder.FullName, "backup.db");
+        await using (var first = await RestartAsync())
+        {
+            await Parallel.ForAsync(0, 2001, Token, async (i, token) => await first.PutAsync($"{i}", "", token));
+            Assert.Equal(0, (await FlagTests.RunAsync("--endpoints", _url, "snapshot", "save", backup)).Code);
+        }
+
+        await using var client = await RestoreAsync("one");
+        await using var browser = await Browser.OpenAsync($"{_url}/ui#watch");
+        await ClickAsync(browser, "Watch");
+        await ShowsAsync(browser, "watch-state", "Watching all keys");
+        await client.PutAsync("k", "gone", Token);
+        await ShowsAsync(browser, "changes", "gone");
+
+        await (await RestoreAsync("two")).DisposeAsync();
+
+        await ShowsAsync(browser, "dropped", "not shown: 3.");
+        Assert.Matches(
+            "^The store was reset or restored[^\n]*may be lost[^\n]*$",
+            await browser.TextAsync("document.getElementById('notices').innerText"));
+
+        async Task<VigilClient> RestoreAsync(string directory)
+        {
+            var (code, _, errors) = await FlagTests.RunAsync(
+                "snapshot", "restore", backup, "--data-dir", Path.Combine(_folder.FullName, directory),
+                "--initial-advertise-peer-urls", "http://127.0.0.1:1");
+            Assert.True(code == 0, errors);
+            return await RestartAsync(directory);
+        }
     }
 
     [Fact]

@@ -140,6 +140,7 @@ public sealed class UiTests : IAsyncLifetime
         await browser.EvaluateAsync("location.hash = 'leases'");
         await ShowsAsync(browser, "lease-list", "600 s", "a/1");
         await ClickAsync(browser, "Revoke…");
+        await ShowsAsync(browser, "question", "deletes 1 key.");
         await ClickAsync(browser, "Revoke");
         await ShowsAsync(browser, "lease-hint", "No leases.");
         await browser.EvaluateAsync("location.hash = 'watch'");
@@ -204,7 +205,6 @@ public sealed class UiTests : IAsyncLifetime
         await LogInAsync(browser, "bob", "wrong");
         await ShowsAsync(browser, "login-hint", "authentication failed");
         await LogInAsync(browser, "bob", "b");
-        await ShowsAsync(browser, "trouble", "permission denied");
         await ShowsAsync(browser, "tree-hint", "Type a prefix");
         Assert.DoesNotContain("secret", await browser.TextAsync("document.body.innerText"));
         await ClickAsync(browser, "Log bob out");

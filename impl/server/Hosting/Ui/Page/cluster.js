@@ -61,24 +61,37 @@ async function showAlarms(members) {
       })))));
 }
 
+/** Turns a denial into null: a restricted user has made no mistake. */
+function unlessDenied(error) {
+  if (!isDenied(error)) {
+    throw error;
+  }
+
+  return null;
+}
+
 async function showLeases() {
-  const { leases = [] } = await call("lease/leases");
-  byId("lease-hint").textContent = leases.length === 0 ? "No leases."
+  const listed = await call("lease/leases").catch(unlessDenied);
+  const leases = listed?.leases ?? [];
+  byId("lease-hint").textContent = listed === null ? "You may not list the leases, because some have others' keys."
+    : leases.length === 0 ? "No leases."
     : leases.length > leasesMax ? `${many(leases.length)} in all; the first ${leasesMax} are shown.` : "";
   const rows = await Promise.all(leases.slice(0, leasesMax).map(async ({ ID }) => {
-    const { TTL = 0, grantedTTL, keys = [] } = await call("lease/timetolive", { ID, keys: true });
+    const whole = await call("lease/timetolive", { ID, keys: true }).catch(unlessDenied);
+    const { TTL = 0, grantedTTL, keys = [] } = whole ?? await call("lease/timetolive", { ID });
     return [
       element("th", { scope: "row", class: "mono" }, hex(ID)), cell(TTL < 0 ? "expired" : `${TTL} of ${grantedTTL} s`),
-      cell(keys.map(key => button(keyNodes(atob(key)), () => goTo("keys", atob(key)),
-        { class: "plain" }))),
-      cell(button("Revoke…", () => revoke(ID, keys.length), { class: "danger" })),
+      whole === null ? cell("You may not read its keys.", "hint")
+        : cell(keys.map(key => button(keyNodes(atob(key)), () => goTo("keys", atob(key)), { class: "plain" }))),
+      cell(whole && button("Revoke…", () => revoke(ID, keys.length), { class: "danger" })),
     ];
   }));
   fillTable(byId("lease-list"), ["id", "time left", "keys", ""], rows);
 }
 
 async function revoke(ID, keys) {
-  if (await confirmed("Revoke a lease", `This revokes lease ${hex(ID)} and deletes ${many(keys)} keys.`, "Revoke")) {
+  const question = `This revokes lease ${hex(ID)} and deletes ${counted(keys, "key")}.`;
+  if (await confirmed("Revoke a lease", question, "Revoke")) {
     await guarded(async () => {
       await call("lease/revoke", { ID });
       await showLeases();

@@ -8,6 +8,9 @@ let token = sessionStorage.getItem("token");
 /** Aborted when the user changes, so that no call of one user completes or is repeated for another. */
 let session = new AbortController();
 
+/** Whether the page has loaded anything, which must not remain when a user logs in for the first time. */
+let hasLoaded = false;
+
 const bytesOf = text => Array.from(new TextEncoder().encode(text), byte => String.fromCharCode(byte)).join("");
 const endOf = prefix => {
   const kept = prefix.replace(/\xff+$/, "");
@@ -28,17 +31,40 @@ function plainOf(bytes) {
 /** A key or a value as text, or with escaped bytes if it is not text. */
 const textOf = bytes => plainOf(bytes) ?? escaped(bytes);
 
-/** A key in one line, truncated to a readable length. */
-function nameOf(key) {
-  const name = textOf(key).replace(/\r?\n/g, "⏎");
-  return name.length > nameMax ? `${name.slice(0, nameMax)}… (${many(name.length)} characters)` : name;
+const symbols = { " ": "␣", "\t": "⇥", "\n": "⏎" };
+
+/** What a page wouldn't show: spaces that it collapses, invisible characters, and text that looks like an escape. */
+const unseen = /(?<=^| ) | (?=$| )|(?! )[\p{C}\p{Z}\p{DI}␣⇥⏎]|\\(?=u\{)/gu;
+
+/** A key in one line. Different keys get different names, so a long name ends with a hash of the whole key. */
+function nameOf(key, lengthMax = nameMax) {
+  const escape = character => symbols[character] ?? `\\u{${character.codePointAt(0).toString(16)}}`;
+  const text = textOf(key).replace(unseen, escape);
+
+  // A letter with a combining mark looks like the composed letter.
+  const name = text === text.normalize() ? text : text.replace(/[^\0-\x7f␣⇥⏎]/gu, escape);
+  return name.length <= lengthMax ? name
+    : `${name.slice(0, lengthMax)}… (${counted(key.length, "byte")}, #${hashOf(key)})`;
 }
+
+/** The 32-bit FNV-1a hash. */
+const hashOf = bytes =>
+  hex([...bytes].reduce((hash, byte) => Math.imul(hash ^ byte.charCodeAt(0), 0x1000193), 0x811c9dc5) >>> 0);
 
 /** A tag that distinguishes escaped bytes from text that looks the same; null for text. */
 const binaryTag = bytes => plainOf(bytes) === null ? element("span", { class: "tag warn binary" }, "binary") : null;
 
 /** The nodes that show a key. */
 const keyNodes = key => [binaryTag(key), nameOf(key)];
+
+/** A heading with a key. Of a long key, it shows the start until the user asks for all. */
+function keyHeading(key) {
+  const whole = nameOf(key, Infinity);
+  const showAll = () => heading.replaceChildren(binaryTag(key) ?? "", whole);
+  const heading = element("h2", {}, keyNodes(key),
+    whole.length > nameMax ? button("Show all", showAll, { class: "plain" }) : null);
+  return heading;
+}
 
 /** Shows a value as text or escaped bytes. Of a long value, it shows the start until the user asks for all. */
 function valueNode(value, lengthMax, format = text => text) {
@@ -59,6 +85,7 @@ const escaped = bytes =>
   bytes.replace(/[^\x20-\x5b\x5d-\x7e]/g, byte => `\\x${byte.charCodeAt(0).toString(16).padStart(2, "0")}`);
 const hex = id => BigInt(id ?? 0).toString(16);
 const many = number => Number(number ?? 0).toLocaleString("en");
+const counted = (number, noun) => `${many(number)} ${noun}${number === 1 ? "" : "s"}`;
 
 /** Calls this server, or one at another address, which gets no token since it can't be trusted. */
 async function send(path, body, options = {}) {
@@ -76,6 +103,7 @@ async function call(path, body = {}) {
     const answer = await response.json();
     signal.throwIfAborted();
     if (response.ok) {
+      hasLoaded = true;
       return answer;
     }
 
@@ -91,7 +119,8 @@ async function call(path, body = {}) {
 }
 
 const isDenied = error => /permission denied/.test(error.message);
-const isAboutUser = message => /user name is empty|invalid auth token|revision in header is old/.test(message ?? "");
+const isAboutUser = message =>
+  /user name is empty|invalid auth token|revision of auth store is old/.test(message ?? "");
 
 /** Reads a range; its keys and values have one character per byte. */
 async function range(key, end, options = {}) {
@@ -123,9 +152,9 @@ async function promptForLogin() {
     byId("password").value = "";
     const answer = await fetch("/v3/auth/authenticate", { method: "POST", body: JSON.stringify({ name, password }) })
       .then(response => response.json(), error => ({ message: explain(error) }));
-    if (answer.token) {
-      remember(name, answer.token);
-      if (previous !== null && previous !== name) {
+    if (answer.token || /authentication is not enabled/.test(answer.message)) {
+      remember(answer.token ? name : "", answer.token);
+      if (previous !== name && (previous !== null || hasLoaded)) {
         forgetUser();
       }
 

@@ -35,15 +35,35 @@ async function guarded(work) {
   }
 }
 
+const hashFor = (view, key) => `#${view}/${encodeURIComponent(btoa(key))}`;
+
 /** Puts the view and the key into the address, for links and the browser's history. */
 function goTo(view, key) {
-  const hash = `#${view}/${encodeURIComponent(btoa(key))}`;
+  const hash = hashFor(view, key);
   location.hash === hash ? showView() : location.hash = hash;
 }
 
+function keyOf(link) {
+  try {
+    return atob(decodeURIComponent(link));
+  } catch {
+    throw new Error("This link is damaged, and names no key. Select the key in the tree.");
+  }
+}
+
+/** Shows the key of a link. A draft stays when the user returns to it, or doesn't agree to discard it. */
+async function followLink(link, isReturn) {
+  const key = keyOf(link);
+  if (!(isReturn && key === tree.selected && hasDraft()) && await mayDropDraft()) {
+    await showKey(key);
+  } else {
+    history.replaceState(null, "", hashFor("keys", tree.selected ?? ""));
+  }
+}
+
 /** Both parts are loaded even if one fails, since the user may be allowed to read a key but not to list all. */
-async function showKeys(key) {
-  await Promise.all([key ? showKey(atob(decodeURIComponent(key))) : refreshKey(), refreshTree()]);
+async function showKeys(link, isReturn) {
+  await Promise.all([link ? followLink(link, isReturn) : refreshKey(), refreshTree()]);
 }
 
 function currentView() {
@@ -53,6 +73,7 @@ function currentView() {
 
 function showView() {
   const [name, key] = currentView();
+  const isReturn = byId(name).hidden;
   for (const other of Object.keys(views)) {
     byId(other).hidden = other !== name;
   }
@@ -62,7 +83,7 @@ function showView() {
   }
 
   document.title = `${name[0].toUpperCase()}${name.slice(1)} · Vigil`;
-  guarded(() => views[name](key));
+  guarded(() => views[name](key, isReturn));
 }
 
 /** Shows the state of the cluster and keeps the current view up to date, for as long as the page is open. */
@@ -82,8 +103,16 @@ async function poll() {
 async function showState() {
   const state = byId("state");
   try {
+    const sent = token;
     const response = await send("maintenance/status", {}, { signal: AbortSignal.timeout(stateMs) });
     const status = await response.json();
+    if (isAboutUser(status.message)) {
+      // Not every view makes calls that would ask for the login.
+      Object.assign(state, { className: "", textContent: "not logged in" });
+      token === sent && logIn();
+      return undefined;
+    }
+
     const errors = status.errors ?? [];
     state.className = response.ok && errors.length === 0 ? "good" : "bad";
     state.textContent = response.ok
@@ -116,6 +145,7 @@ async function refreshView(position) {
 
 /** Removes everything that the previous user has loaded or typed. */
 function forgetUser() {
+  const hint = hasDraft() ? "Unsaved changes were discarded, because the user has changed." : "";
   session.abort();
   session = new AbortController();
   endWatch("Stopped.");
@@ -124,12 +154,14 @@ function forgetUser() {
     byId(seen).replaceChildren();
   }
 
+  byId("value").append(element("p", { class: "gap" }, hint));
   byId("question").close("no");
   byId("question-text").replaceChildren();
   byId("go").reset();
   byId("watching").reset();
   meant = { text: "", key: "" };
   Object.assign(tree, { prefix: "", selected: null });
+  sessionStorage.removeItem("prefix");
   shown = null;
   history.replaceState(null, "", `#${currentView()[0]}`);
   showView();
@@ -142,14 +174,22 @@ document.querySelector(".skip").addEventListener("click", event => {
 });
 byId("go").addEventListener("submit", event => {
   event.preventDefault();
+  sessionStorage.setItem("prefix", byId("prefix").value);
   guarded(() => showTree(bytesOf(byId("prefix").value)));
 });
-byId("add").addEventListener("click", () => edit(null));
-byId("user").addEventListener("click", () => {
-  remember("", null);
-  forgetUser();
+byId("add").addEventListener("click", async () => await mayDropDraft() && edit(null));
+byId("user").addEventListener("click", async () => {
+  if (await mayDropDraft()) {
+    byId("value").replaceChildren();
+    remember("", null);
+    forgetUser();
+    showState();
+  }
 });
+addEventListener("beforeunload", event => hasDraft() && event.preventDefault());
 addEventListener("hashchange", showView);
 remember(sessionStorage.getItem("user") ?? "", token);
+byId("prefix").value = sessionStorage.getItem("prefix") ?? "";
+tree.prefix = bytesOf(byId("prefix").value);
 showView();
 poll();

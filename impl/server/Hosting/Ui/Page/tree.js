@@ -1,7 +1,9 @@
 // Shows the keys as a tree, with slashes as separators. Listing a level skips each folder's keys in one step.
 
 const treeStep = 100;
-const countedMax = 60;
+
+/** The folders that one call counts. */
+const countStep = 16;
 
 const tree = { prefix: "", selected: null, isDenied: false };
 
@@ -59,12 +61,16 @@ async function fill(list, prefix) {
 
   const folders = items.filter(item => item.isFolder);
   await Promise.all([
-    ...folders.slice(0, countedMax).map(async item => {
-      const { count } = await range(item.key, endOf(item.key), { count_only: true });
-      item.querySelector(".count").textContent = many(count);
-    }),
+    ...folders.flatMap((_, i) => i % countStep === 0 ? [showCounts(folders.slice(i, i + countStep))] : []),
     ...folders.filter(item => item.querySelector("ul")).map(item => fill(item.querySelector("ul"), item.key)),
   ]);
+}
+
+async function showCounts(folders) {
+  const success = folders.map(({ key }) =>
+    ({ request_range: { key: btoa(key), range_end: btoa(endOf(key)), count_only: true } }));
+  const { responses } = await call("kv/txn", { success });
+  folders.forEach((item, i) => { item.querySelector(".count").textContent = many(responses[i].response_range.count); });
 }
 
 /** The last item of an incomplete level. The first of the further items takes its focus. */
@@ -140,13 +146,17 @@ async function refreshTree() {
   try {
     await fill(list, prefix);
   } catch (error) {
-    if (isDenied(error) && prefix === tree.prefix) {
+    if (!isDenied(error)) {
+      throw error;
+    }
+
+    if (prefix === tree.prefix) {
       tree.isDenied = true;
       list.replaceChildren();
       hint.textContent = "You may not list all of these keys. Type a prefix that your roles let you read.";
     }
 
-    throw error;
+    return;
   }
 
   if (prefix === tree.prefix) {

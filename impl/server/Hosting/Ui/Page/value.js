@@ -6,6 +6,13 @@ const valueMax = 20000;
 /** The displayed key, and the pair that was read last; null while a form or nothing is displayed. */
 let shown = null;
 
+/** Whether the form has changes that weren't put. */
+const hasDraft = () =>
+  [...byId("value").querySelectorAll("input, textarea")].some(field => field.value !== field.initial);
+
+const mayDropDraft = async () =>
+  !hasDraft() || await confirmed("Discard your changes", "The value that you typed isn't stored.", "Discard");
+
 async function showKey(key) {
   mark(key);
   if (shown?.key !== key) {
@@ -44,7 +51,7 @@ async function refreshKey() {
 
 function showMissing(key) {
   byId("value").replaceChildren(
-    element("h2", {}, keyNodes(key)),
+    keyHeading(key),
     element("p", { class: "hint" }, "This key does not exist. It may have been deleted. ", historyButton(key)));
 }
 
@@ -54,7 +61,7 @@ const historyButton = key => button("Show the full history", () => watchKey(key,
 function showValue(kv) {
   const versions = element("tbody");
   byId("value").replaceChildren(
-    element("h2", {}, keyNodes(kv.key)),
+    keyHeading(kv.key),
     element("dl", {},
       ["version", kv.version, "changed at revision", kv.mod_revision, "created at", kv.create_revision,
         ...(kv.lease ? ["lease", hex(kv.lease)] : [])]
@@ -146,8 +153,9 @@ function edit(kv) {
   const name = element("input", { id: "new-key", value: isNew ? textOf(tree.prefix) : null, spellcheck: "false" });
   const area = element("textarea", { id: "new-value", spellcheck: "false", "aria-label": "Value" });
   area.value = isNew ? "" : textOf(kv.value);
+  [name.initial, area.initial] = [name.value, area.value];
   const form = element("form", {},
-    element("h2", {}, isNew ? "Put a key" : keyNodes(kv.key)),
+    isNew ? element("h2", {}, "Put a key") : keyHeading(kv.key),
     isNew ? element("p", {}, element("label", { for: "new-key" }, "Key "), name) : null,
     area,
     element("div", { class: "buttons" }, element("button", { type: "submit", class: "strong" }, "Put"),
@@ -156,7 +164,12 @@ function edit(kv) {
     event.preventDefault();
     const key = isNew ? bytesOf(name.value) : kv.key;
     const text = !isNew && kv.value.includes("\r\n") ? area.value.replaceAll("\n", "\r\n") : area.value;
-    guarded(() => putAs(key, bytesOf(text), isNew ? "0" : kv.mod_revision, kv?.lease));
+    const sent = [name.value, area.value];
+    guarded(async () => {
+      await putAs(key, bytesOf(text), isNew ? "0" : kv.mod_revision, kv?.lease);
+      [name.initial, area.initial] = sent;
+      goTo("keys", key);
+    });
   });
   byId("value").replaceChildren(form);
   (isNew ? name : area).focus();
@@ -165,7 +178,6 @@ function edit(kv) {
 async function putAs(key, value, revision, lease) {
   const request = { key: btoa(key), value: btoa(value), ...(lease ? { lease } : {}) };
   await changeAs(key, revision, { request_put: request });
-  goTo("keys", key);
 }
 
 async function remove(kv) {

@@ -26,7 +26,7 @@ async function beginWatch(key, isBelow, revision) {
 
   // `store` is the header that was seen last, and `last` is the last put that was shown.
   const watch = watching = { key, isBelow, next: revision, store: null, last: null, connection: null };
-  byId("start").textContent = "Stop";
+  byId("stop").hidden = false;
   while (watching === watch) {
     let why = "The connection was lost";
     try {
@@ -57,19 +57,23 @@ async function beginWatch(key, isBelow, revision) {
 function endWatch(why) {
   watching?.connection?.abort();
   watching = null;
-  byId("start").textContent = "Watch";
+  byId("stop").hidden = true;
   say(why);
 }
 
 /** Starts again at the first revision if the store has another history, because its revisions mean other changes. */
 async function verifyStore(watch) {
-  const { header } = await range(watch.key || "\0", "", { count_only: true });
-  const isSame = watch.store === null || (header.cluster_id === watch.store.cluster_id
+  // A restore skips revisions. They look compacted, but the server knows that they aren't in its history.
+  const asked = { count_only: true, seen_revision: watch.store?.revision };
+  const { header, contains_seen } = await range(watch.key || "\0", "", asked);
+  const isSame = watch.store === null || (header.cluster_id === watch.store.cluster_id && contains_seen !== false
     && BigInt(header.revision) >= BigInt(watch.store.revision) && await isInHistory(watch.last));
   watch.connection.signal.throwIfAborted();
   if (!isSame) {
-    addNotice("The store was reset or restored. The rows below are from its previous history, and the rows above start"
-      + " at the beginning of its current history.");
+    byId("changes").querySelectorAll("tbody tr").forEach(row => row.classList.add("former"));
+    addNotice(`The store was reset or restored after revision ${watch.store.revision}. The changes that were shown before`
+      + " may be lost, and are crossed out. The watch starts again at the beginning of the current history.",
+    "The store was reset or restored here.");
     Object.assign(watch, { next: 1n, last: null });
   }
 
@@ -108,9 +112,10 @@ async function followWatch(watch) {
       const answer = JSON.parse(line);
       const { result, error } = answer;
       if (result?.compact_revision) {
-        addNotice(`The changes from revision ${watch.next} until revision ${result.compact_revision} were compacted,`
-          + " and can't be shown.");
-        watch.next = BigInt(result.compact_revision);
+        const [first, last] = [watch.next, BigInt(result.compact_revision) - 1n];
+        addNotice(`The changes of ${first < last ? `revisions ${first} to` : "revision"} ${last} were compacted, and`
+          + " can't be shown.", "Changes are missing here.");
+        watch.next = last + 1n;
         return;
       }
 
@@ -169,7 +174,11 @@ async function* linesOf(response) {
   }
 }
 
-const addNotice = text => addRow(element("td", { colspan: "4", class: "gap" }, text));
+/** Reports a loss above the table, where later rows can't displace it, and marks its place among the rows. */
+function addNotice(text, mark) {
+  byId("notices").prepend(element("p", { class: "gap" }, text));
+  addRow(element("td", { colspan: "4", class: "gap" }, mark));
+}
 
 function addRow(...cells) {
   const rows = byId("changes").tBodies[0];
@@ -184,6 +193,7 @@ function addRow(...cells) {
 function clearChanges() {
   dropped = 0;
   byId("dropped").replaceChildren();
+  byId("notices").replaceChildren();
   byId("changes").tBodies[0].replaceChildren();
 }
 
@@ -202,11 +212,11 @@ function watchKey(key, revision) {
 
 byId("watching").addEventListener("submit", event => {
   event.preventDefault();
-  if (watching) {
-    endWatch("Stopped.");
-  } else {
-    const text = byId("watched").value;
-    const key = text === meant.text ? meant.key : bytesOf(text);
-    beginWatch(key, byId("below").checked || key === "", BigInt(byId("since").value));
-  }
+  const text = byId("watched").value;
+  const key = text === meant.text ? meant.key : bytesOf(text);
+  beginWatch(key, byId("below").checked || key === "", BigInt(byId("since").value));
+});
+byId("stop").addEventListener("click", () => {
+  endWatch("Stopped.");
+  byId("start").focus();
 });
