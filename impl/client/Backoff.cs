@@ -39,6 +39,9 @@ internal sealed class Backoff(VigilClientOptions options, TimeProvider time, IEn
         return LongTimers.DelayAsync(TimeSpan.FromMilliseconds(pause), time, cancellationToken);
     }
 
+    /// <summary>Draws a number from 0 to less than a count, by which rivals avoid each other.</summary>
+    public int Draw(int count) => count == 1 ? 0 : entropy.Next("client.place", count);
+
     /// <summary>Whether a request gives up. Without a limit of attempts, it does so in time to report why.</summary>
     /// <param name="attempt">The attempt that has failed, from 1.</param>
     /// <param name="begin">The timestamp at which the request began.</param>

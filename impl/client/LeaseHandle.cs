@@ -1,3 +1,4 @@
+using Vigil.Client.Concurrency;
 using Vigil.Client.Leases;
 using Vigil.Seams;
 
@@ -10,8 +11,9 @@ namespace Vigil;
 /// <para>
 /// The lease is renewed whenever a third of its time to live (TTL) has passed. A renewal that fails is repeated, on
 /// another server if there is one. The lease is lost when the TTL has passed since the last successful renewal was
-/// sent. It is also lost when a renewal is rejected or finds no lease, or when the store or the client closes. A lost
-/// lease is never renewed again.
+/// sent. It is also lost when a renewal is rejected or finds no lease, or when the store or the client closes. After a
+/// restore, it is lost at its next renewal if the cluster ID has changed, or if a key that you attached through the
+/// same store or client is missing from the history. A lost lease is never renewed again.
 /// </para>
 /// <para>
 /// The TTL is measured with this machine's clock, and another client can revoke the lease between two renewals. To
@@ -35,6 +37,7 @@ public sealed class LeaseHandle : IAsyncDisposable
     {
         (_issuer, Id, Lost) = (issuer, id, _lost.Token);
         _term = new LeaseTerm(issuer, id, seconds, since);
+        issuer.Follow(id, Lost);
         _renewing = RenewAsync();
     }
 
@@ -78,16 +81,25 @@ public sealed class LeaseHandle : IAsyncDisposable
     }
 
     /// <summary>Stops the renewals and revokes the lease, which deletes its keys.</summary>
-    /// <remarks>If the lease can't be revoked within its time to live, it is left to expire.</remarks>
+    /// <remarks>
+    /// If no server responds within the client's request timeout, the operation completes. The attempts continue in the
+    /// background until the lease expires.
+    /// </remarks>
     public ValueTask DisposeAsync()
     {
         using (CallerContext.Leave())
         {
-            lock (_gate)
-            {
-                _loss = LossCause;
-                return new ValueTask(_disposal ??= EndAsync());
-            }
+            return new ValueTask(Abandonable.WaitAtMostAsync(RevokeAsync(), _issuer.RequestTimeout, _issuer.Time));
+        }
+    }
+
+    /// <summary>Disposes the lease. Completes when it is revoked, or after its time to live.</summary>
+    internal Task RevokeAsync()
+    {
+        lock (_gate)
+        {
+            _loss = LossCause;
+            return _disposal ??= EndAsync();
         }
     }
 

@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Vigil.Client.Leases;
 using Vigil.Seams;
 
 namespace Vigil.Client;
@@ -12,10 +13,14 @@ internal sealed class Requests(
     CallHeaders headers,
     TimeProvider time,
     Backoff backoff,
-    WatchStarts? watchStarts = null)
+    WatchStarts? watchStarts = null,
+    LeaseHistories? leases = null)
 {
     /// <summary>A call that is canceled sooner says nothing about its server.</summary>
     private static readonly TimeSpan MinSilence = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>Whether the requests ask for the <see cref="Api.SpaceReserve"/>.</summary>
+    public bool UsesReserve { get; init; }
 
     /// <summary>Sends a request.</summary>
     /// <param name="request">Passed to <paramref name="send"/>.</param>
@@ -100,8 +105,20 @@ internal sealed class Requests(
         try
         {
             var metadata = await headers.GetAsync(endpoint, cancellationToken);
+            metadata = UsesReserve ? Api.SpaceReserve.AddTo(metadata) : metadata;
             using var call = send(endpoint, request, new CallOptions(metadata, cancellationToken: cancellationToken));
-            return await call.ResponseAsync;
+            var response = await call.ResponseAsync;
+            leases?.Record(request, response);
+            return response;
+        }
+        catch (RpcException e) when (UsesReserve && Api.EtcdErrors.NoSpace.Is(e))
+        {
+            throw new RpcException(
+                e.Status,
+                e.Trailers,
+                "The store is too full for a session or a queue's consumer. Compact its history. On etcd, also"
+                + " defragment each member, raise --quota-backend-bytes if the store is still full, and run 'etcdctl"
+                + $" alarm disarm'. {e.Message}");
         }
         catch (Exception) when (cancellationToken.IsCancellationRequested && time.GetElapsedTime(begin) >= MinSilence)
         {

@@ -1,3 +1,4 @@
+using Grpc.Core;
 using Vigil.Api;
 using Vigil.Client.Leases;
 using Vigil.Seams;
@@ -8,7 +9,7 @@ namespace Vigil.Client;
 public sealed partial class VigilClient
 {
     /// <summary>Renews and releases the leases of this client.</summary>
-    internal ClientLeaseIssuer LeaseIssuer => new(this, _leases, _ending.Token);
+    internal ClientLeaseIssuer LeaseIssuer => new(this, _leases, _leaseHistories, _ending.Token);
 
     /// <summary>Grants a lease, and renews it in the background until it is lost or you dispose it.</summary>
     /// <param name="timeToLive">
@@ -37,19 +38,13 @@ public sealed partial class VigilClient
     /// </param>
     public Task<LeaseGrantResponse> GrantLeaseAsync(
         TimeSpan timeToLive, CancellationToken cancellationToken = default) =>
-        GrantLeaseAsync(
-            new LeaseGrantRequest { TTL = (long)Math.Ceiling(timeToLive.TotalSeconds) },
-            cancellationToken);
+        GrantLeaseAsync(GrantOf(timeToLive), cancellationToken);
 
     /// <summary>Grants a lease, using the options in the specified request.</summary>
     /// <remarks>If the ID in the request is 0, the server chooses an ID.</remarks>
     public Task<LeaseGrantResponse> GrantLeaseAsync(
         LeaseGrantRequest request, CancellationToken cancellationToken = default) =>
-        _requests.SendAsync(
-            request,
-            isRead: false,
-            static (endpoint, grant, options) => endpoint.Lease.LeaseGrantAsync(grant, options),
-            cancellationToken);
+        _requests.SendAsync(request, isRead: false, SendGrant, cancellationToken);
 
     /// <summary>Revokes a lease and deletes all of its keys in a single revision.</summary>
     public Task<LeaseRevokeResponse> RevokeLeaseAsync(long leaseId, CancellationToken cancellationToken = default) =>
@@ -116,4 +111,15 @@ public sealed partial class VigilClient
         CancellationToken cancellationToken = default) =>
         new CallerStream<LeaseKeepAliveResponse>(
             token => _leases.KeepAsync(LeaseIssuer, leaseId, token), cancellationToken);
+
+    /// <summary>Grants a lease even if the store is full, because the session may be that of a consumer.</summary>
+    internal Task<LeaseGrantResponse> GrantSessionAsync(TimeSpan timeToLive, CancellationToken cancellationToken) =>
+        _reserveRequests.SendAsync(GrantOf(timeToLive), isRead: false, SendGrant, cancellationToken);
+
+    private static LeaseGrantRequest GrantOf(TimeSpan timeToLive) =>
+        new() { TTL = (long)Math.Ceiling(timeToLive.TotalSeconds) };
+
+    private static AsyncUnaryCall<LeaseGrantResponse> SendGrant(
+        Endpoint endpoint, LeaseGrantRequest grant, CallOptions options) =>
+        endpoint.Lease.LeaseGrantAsync(grant, options);
 }

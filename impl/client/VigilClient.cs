@@ -39,6 +39,7 @@ public sealed partial class VigilClient : IAsyncDisposable, IDisposable
     private readonly Backoff _backoff;
     private readonly CallHeaders _headers;
     private readonly Requests _requests;
+    private readonly Requests _reserveRequests;
 
     /// <summary>Sends the reads of watches, which need not follow the start of any watch.</summary>
     private readonly Requests _watchRequests;
@@ -46,6 +47,7 @@ public sealed partial class VigilClient : IAsyncDisposable, IDisposable
     private readonly RangePages _snapshots;
     private readonly ServerStreams _streams;
     private readonly LeaseKeeper _leases;
+    private readonly LeaseHistories _leaseHistories = new();
 
     /// <summary>Null when watches are not merged.</summary>
     private readonly WatchHub? _hub;
@@ -145,11 +147,16 @@ public sealed partial class VigilClient : IAsyncDisposable, IDisposable
         _watchStreams = new WatchStreams(_endpoints, options, _headers, time, _backoff);
         _snapshots = CreatePages(watchStarts: null);
         Pages = CreatePages(WatchStarts);
-        _requests = new Requests(_endpoints, options, _headers, time, _backoff, WatchStarts);
+        _requests = new Requests(_endpoints, options, _headers, time, _backoff, WatchStarts, _leaseHistories);
         _streams = new ServerStreams(
             _endpoints, _headers, Math.Min(options.AttemptsMax, CallHeaders.MaxLogins), WatchStarts);
         _leases = new LeaseKeeper(_endpoints, options, _headers, time, _backoff);
         RetryForever = new RetryForever(_requests);
+        _reserveRequests = new Requests(_endpoints, options, _headers, time, _backoff, WatchStarts, _leaseHistories)
+        {
+            UsesReserve = true,
+        };
+        WithReserve = new RetryForever(_reserveRequests);
         if (options.MergeWatches)
         {
             ArgumentNullException.ThrowIfNull(spawner);
@@ -177,8 +184,14 @@ public sealed partial class VigilClient : IAsyncDisposable, IDisposable
     /// <summary>The clock for time-outs.</summary>
     internal TimeProvider Time => _time;
 
+    /// <inheritdoc cref="VigilClientOptions.RequestTimeout"/>
+    internal TimeSpan RequestTimeout => _options.RequestTimeout;
+
     /// <summary>Sends requests that are retried for as long as no server can be reached.</summary>
     internal RetryForever RetryForever { get; }
+
+    /// <summary>Like <see cref="RetryForever"/>, for the writes that a full store needs to shrink.</summary>
+    internal RetryForever WithReserve { get; }
 
     /// <summary>Reads ranges of any size.</summary>
     internal RangePages Pages { get; }
@@ -189,6 +202,9 @@ public sealed partial class VigilClient : IAsyncDisposable, IDisposable
     /// <summary>Waits for the backoff after <paramref name="failures"/> consecutive failures; at least 1.</summary>
     internal Task PauseAsync(int failures, CancellationToken cancellationToken) =>
         _backoff.WaitAsync(failures, cancellationToken);
+
+    /// <inheritdoc cref="Backoff.Draw"/>
+    internal int Draw(int count) => _backoff.Draw(count);
 
     /// <inheritdoc cref="Backoff.WaitAfterConflictAsync"/>
     internal Task PauseAfterConflictAsync(int conflicts, long begin, CancellationToken cancellationToken) =>

@@ -23,6 +23,7 @@ internal interface IStoreBackend : IAsyncDisposable
     void ThrowIfEnded(CancellationToken cancellationToken);
 
     /// <summary>Completes when the store has shown that it can serve requests. It needs no permission.</summary>
+    /// <exception cref="StoreException">The store is full.</exception>
     Task ProbeAsync(CancellationToken cancellationToken);
 
     Task<RangeResult> GetAsync(RangeOp request, CancellationToken cancellationToken);

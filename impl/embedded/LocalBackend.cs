@@ -26,6 +26,7 @@ internal sealed class LocalBackend(StoreEngine engine) : IStoreBackend
         async member =>
         {
             await (member.Cluster is ClusterNode node ? node.ProbeAsync(cancellationToken) : ValueTask.CompletedTask);
+            await engine.ProbeSpaceAsync(cancellationToken);
             return true;
         },
         cancellationToken);

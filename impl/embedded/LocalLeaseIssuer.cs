@@ -11,6 +11,13 @@ internal sealed class LocalLeaseIssuer(LocalBackend backend) : ILeaseIssuer
 
     public CancellationToken Closed => backend.Closed;
 
+    public TimeSpan RequestTimeout => Timeout.InfiniteTimeSpan;
+
+    public void Follow(long leaseId, CancellationToken ending)
+    {
+        // An open store keeps its history.
+    }
+
     public Exception ClosedException() => backend.Engine.ClosedException();
 
     public async Task<(LeaseKeepAliveResponse Answer, long Since)> RenewAsync(

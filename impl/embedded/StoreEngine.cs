@@ -176,6 +176,10 @@ internal sealed class StoreEngine : IAsyncDisposable
         }
     }
 
+    /// <exception cref="StoreException">The store is full.</exception>
+    public Task ProbeSpaceAsync(CancellationToken cancellationToken) =>
+        Options.ReadOnly ? Task.CompletedTask : _upkeep.ProbeAsync(cancellationToken);
+
     /// <summary>Applies a command, once it is durable.</summary>
     /// <exception cref="StoreException">The store rejected the command.</exception>
     public Task<T> WriteAsync<T>(StoreCommand command, CancellationToken cancellationToken)

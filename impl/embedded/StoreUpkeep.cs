@@ -7,6 +7,9 @@ namespace Vigil.Embedded;
 /// <remarks>A program may end before any timer fires, or fill its memory between two timers. Thread-safe.</remarks>
 internal sealed class StoreUpkeep
 {
+    /// <summary>The largest put that a probe tries. A store that rejects only larger ones isn't full.</summary>
+    private const int MaxProbedBytes = 64 << 10;
+
     private const string Remedy = "Reads, deletes and compaction still work. Delete keys, and call CompactAsync to"
         + " discard history. To limit history, set RetainRevisions or RetainFor.";
 
@@ -22,6 +25,9 @@ internal sealed class StoreUpkeep
 
     /// <summary>The bytes that retention has not seen. It runs while they amount to a step.</summary>
     private long _grownBytes;
+
+    /// <summary>The size of the last write that was rejected; 0 if a probe has found space since.</summary>
+    private volatile int _rejectedBytes;
 
     /// <summary>The attempt to make room that all waiting writes share; null if none is running.</summary>
     private Task? _makingRoom;
@@ -72,6 +78,16 @@ internal sealed class StoreUpkeep
         TryReserve(command, growth, isWaiting: false) is null
             ? ValueTask.CompletedTask
             : RetryAsync(command, growth, cancellationToken);
+
+    /// <summary>Checks that there is space for a put like the last one that was rejected.</summary>
+    /// <inheritdoc cref="ReserveAsync"/>
+    public async Task ProbeAsync(CancellationToken cancellationToken)
+    {
+        var growth = new Growth(Items: 1, KeyBytes: _rejectedBytes, ValueBytes: 0);
+        await ReserveAsync(new WriteCommand(new PutOp("probe", "")), growth, cancellationToken);
+        Release(growth);
+        _rejectedBytes = 0;
+    }
 
     /// <summary>Ends a reservation, and applies retention if enough has been written.</summary>
     public void Release(Growth growth)
@@ -153,6 +169,7 @@ internal sealed class StoreUpkeep
             await MakeRoomAsync(cancellationToken);
             if (TryReserve(command, growth, isWaiting: true) is { } shortage)
             {
+                _rejectedBytes = (int)Math.Min(MaxProbedBytes, growth.KeyBytes + growth.ValueBytes);
                 throw new StoreException(StoreError.NoSpace, shortage);
             }
         }

@@ -48,7 +48,7 @@ internal static class SuiteProperties
         ["ExactlyOnce"] = "Every item of a queue stays until it is processed, and is removed once.",
         ["Exclusive"] = "A lock, an election or a semaphore never has more owners than allowed.",
         ["Fenced"] = "Each new owner has a higher fencing token.",
-        ["FirstInFirstOut"] = "The oldest item of a queue is taken first.",
+        ["FirstInFirstOut"] = "A consumer without rivals takes the oldest item of a queue first.",
         ["Observed"] = "An observer of an election sees the values that its leaders proclaimed.",
         ["Ordered"] = "An observer or another stream of a recipe reports each value once and in order.",
         ["Recovered"] = "A start recovers every acknowledged write, or names the damage and changes nothing.",

@@ -32,6 +32,7 @@ public sealed partial class SourceTests
     public void Durations_of_users_reach_timers_through_LongTimers() => Assert.Equal(
         [
             "impl/cli/Check/PutLoad.cs",
+            "impl/client/Concurrency/QueueContention.cs",
             "impl/client/WatchStarts.cs",
             "impl/core/Compaction/AutoCompactor.cs",
             "impl/core/Leases/LeaseExpiry.cs",

@@ -1,3 +1,5 @@
+using Vigil.Seams;
+
 namespace Vigil.Client.Concurrency;
 
 /// <summary>
@@ -18,6 +20,20 @@ internal static class Abandonable
         {
             _ = ReturnAsync(work);
             throw;
+        }
+    }
+
+    /// <summary>Waits for a release for a limited time, so that a service can stop during an outage.</summary>
+    public static async Task WaitAtMostAsync(Task work, TimeSpan limit, TimeProvider time)
+    {
+        using var timeout = LongTimers.CancelAfter(limit, time);
+        try
+        {
+            await work.WaitAsync(timeout.Token);
+        }
+        catch (OperationCanceledException) when (timeout.IsCancellationRequested)
+        {
+            Leave(work);
         }
     }
 

@@ -113,7 +113,9 @@ internal sealed class Claims(Session session, ByteString prefix, Rivals rivals, 
             // No place is free until one of the claims directly before this one ends, so a release wakes few waiters.
             var watched = places == 1 ? new KeySelector(before[0].Key, ByteString.Empty) : rivals.Range;
             var ends = ClientWatchOptions.For(watched) with { NoPut = true };
-            await Keys.ChangeAsync(session, ends, header, cancellationToken, only: [.. before.Select(kv => kv.Key)]);
+            var keys = before.Select(static kv => kv.Key).ToHashSet();
+            await Keys.ChangeAsync(
+                session, ends, header, cancellationToken, seen => seen.Events.Any(end => keys.Contains(end.Kv.Key)));
         }
     }
 

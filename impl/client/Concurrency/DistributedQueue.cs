@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Grpc.Core;
 using Vigil.Api;
 using Vigil.Seams;
 
@@ -12,6 +13,7 @@ namespace Vigil.Client.Concurrency;
 /// </para>
 /// <para>
 /// If a consumer fails or crashes, its item is delivered again, even if the consumer has done part or all of the work.
+/// A single consumer gets the items in order. Consumers that collide spread over the oldest items.
 /// </para>
 /// </remarks>
 /// <param name="session">The session that commits each change exactly once.</param>
@@ -21,12 +23,13 @@ namespace Vigil.Client.Concurrency;
 public sealed class DistributedQueue(Session session, string name)
 {
     private readonly QueueKeys _keys = new(name);
-    private readonly QueueHead _head = new(new QueueKeys(name));
+    private readonly QueueHead _head = new(session.Client, new QueueKeys(name));
+    private readonly QueueContention _contention = new(session, new QueueKeys(name));
 
     /// <summary>Adds an item to the end of the queue.</summary>
     /// <param name="item">The item, which can contain any bytes.</param>
     /// <param name="cancellationToken">A token that cancels the wait. The item might still be added.</param>
-    /// <returns>The revision at which the item was added. The queue orders items by this revision.</returns>
+    /// <returns>The revision at which the item was added. It determines the item's place in the queue.</returns>
     /// <exception cref="SessionLostException">
     /// The session has ended. The call might or might not have added the item, but it can't take effect later.
     /// </exception>
@@ -43,8 +46,9 @@ public sealed class DistributedQueue(Session session, string name)
     /// there is no such item, the method waits for one.
     /// </summary>
     /// <remarks>
-    /// The session holds the item while the function runs. If the function throws, the item keeps its place in the
-    /// queue, and this method throws the same exception. The item also keeps its place if the session ends.
+    /// The session holds the item while the function runs. If the function throws, the item moves to the end of the
+    /// queue, and this method throws the same exception. The item keeps its place if the call is canceled or the
+    /// session ends. On a Vigil server, the method also works while the store is full.
     /// </remarks>
     /// <param name="process">
     /// The function that processes the item. Its token is canceled with <paramref name="cancellationToken"/>, and when
@@ -74,21 +78,29 @@ public sealed class DistributedQueue(Session session, string name)
         {
             try
             {
-                await process(new QueueItem(hold.Item.Value.Memory, hold.Item.CreateRevision), either.Token);
+                await process(new(hold.Item.Value.Memory, hold.Item.CreateRevision, hold.Deliveries), either.Token);
             }
             catch (OperationCanceledException e) when (either.IsCancellationRequested)
             {
                 Requests.ThrowIfCanceled(e, cancellationToken);
                 throw session.LostKey(hold.Key);
             }
+            catch
+            {
+                hold.HasFailed = true;
+                throw;
+            }
         }
 
+        // The hold comes first: if its deletion were the last event, waiting consumers would expect a free item.
         var remove = new TxnRequest
         {
             Compare = { hold.IsOwner },
-            Success = { Keys.Delete(hold.Item.Key), Keys.Delete(hold.Key) },
+            Success = { Keys.Delete(hold.Key), Keys.Delete(hold.Item.Key), Keys.Delete(_keys.CountOf(hold.Item.Key)) },
         };
-        if (!(await session.WhileOpenAsync(_ => session.CommitToEndAsync(remove), CancellationToken.None)).Succeeded)
+        var removal = await session.WhileOpenAsync(
+            _ => session.CommitToEndAsync(remove, usesReserve: true), CancellationToken.None);
+        if (!removal.Succeeded)
         {
             throw session.LostKey(hold.Key);
         }
@@ -98,84 +110,97 @@ public sealed class DistributedQueue(Session session, string name)
 
     private async Task<Hold> TakeAsync(CancellationToken cancellationToken)
     {
-        while (true)
+        HashSet<ByteString> others = [];
+        for (var hasWaited = false; ;)
         {
-            var oldest = await FindAsync(cancellationToken);
-            var key = _keys.HoldOf(oldest.Key);
-            var take = new TxnRequest { Success = { Keys.Put(key, ByteString.Empty, session.LeaseId) } };
-            take.Compare.Add(Keys.IsAsMade(oldest.Key, oldest.CreateRevision));
-            take.Compare.Add(Keys.IsAsMade(key, createRevision: 0));
-
-            // Not canceled with the caller: only the outcome tells whether there is a hold to release.
-            if (await session.CommitToEndAsync(take) is { Succeeded: true } taken)
+            var (begin, place) = (session.Client.Time.GetTimestamp(), _contention.DrawPlace());
+            var look = await _head.FindFreeAsync(place + 1, others, cancellationToken);
+            place = look.HasHolds ? place : 0;
+            if (look.Free.Count <= (hasWaited ? 0 : place))
             {
-                return new Hold(session, key, taken.Revision, oldest);
-            }
-        }
-    }
-
-    /// <summary>Waits for an item that no consumer holds, and returns the oldest.</summary>
-    private async Task<KeyValue> FindAsync(CancellationToken cancellationToken)
-    {
-        await foreach (var key in _head.FindFreeAsync(reads => LookAsync(reads, cancellationToken)))
-        {
-            if (await ReadAsync(key, cancellationToken) is { } item)
-            {
-                return item;
-            }
-        }
-
-        long limit = _head.Limit;
-        while (true)
-        {
-            var items = Keys.ByAge(_keys.Items, newestFirst: false, limit);
-            items.KeysOnly = true;
-            var (held, reads, header) = await LookAsync([items], cancellationToken);
-            var listed = reads[0];
-            _head.Remember(listed);
-            foreach (var key in listed.Kvs.Select(static kv => kv.Key).Where(_keys.IsItem))
-            {
-                if (!held.Contains(_keys.HoldOf(key)) && await ReadAsync(key, cancellationToken) is { } item)
+                if (hasWaited)
                 {
-                    return item;
+                    _contention.Record(hasWon: false, begin);
                 }
-            }
 
-            if (listed.More)
-            {
-                limit *= ClaimKeys.LimitGrowth;
+                await _contention.WaitForTurnAsync(look, cancellationToken);
+                hasWaited = true;
                 continue;
             }
 
-            await Keys.ChangeAsync(session, ClientWatchOptions.For(_keys.All), header, cancellationToken);
+            var chosen = look.Free[place % look.Free.Count];
+            var (item, deliveries) = await ReadAsync(chosen.Key, cancellationToken);
+            if (item is { Lease: not 0 })
+            {
+                // A claim to a lock that has the queue's name.
+                others.Add(item.Key);
+                continue;
+            }
+
+            var hold = item?.ModRevision == chosen.ModRevision ? await TryHoldAsync(item, deliveries) : null;
+            _contention.Record(hasWon: hold is not null, begin);
+            if (hold is not null)
+            {
+                return hold;
+            }
+
+            hasWaited = false;
         }
     }
 
-    /// <summary>Reads the holds and other keys at one revision.</summary>
-    private async Task<QueueLook> LookAsync(IEnumerable<RangeRequest> reads, CancellationToken cancellationToken)
+    /// <summary>Reads an item, which is null if it is gone, and the number of its deliveries.</summary>
+    private async Task<(KeyValue? Item, long Deliveries)> ReadAsync(ByteString key, CancellationToken cancellationToken)
     {
-        var holds = new RangeRequest { Key = _keys.Holds.Key, RangeEnd = _keys.Holds.RangeEnd, KeysOnly = true };
-        var look = new TxnRequest
-        {
-            Success = { reads.Prepend(holds).Select(static read => new RequestOp { RequestRange = read }) },
-        };
-        var found = await session.Client.RetryForever.TxnAsync(look, cancellationToken);
-        return new QueueLook(
-            [.. found.Responses[0].ResponseRange.Kvs.Select(static kv => kv.Key)],
-            [.. found.Responses.Skip(1).Select(static response => response.ResponseRange)],
-            found.Header);
+        var read = new TxnRequest { Success = { Keys.Get(key), Keys.Get(_keys.CountOf(key)) } };
+        var found = (await session.Client.RetryForever.TxnAsync(read, cancellationToken)).Responses;
+        return (found[0].ResponseRange.Kvs.FirstOrDefault(), found[1].ResponseRange.Kvs.FirstOrDefault()?.Version ?? 0);
     }
 
-    /// <summary>Reads an item; null if it is gone.</summary>
-    /// <remarks>A key with a lease is a claim to a lock that has the queue's name.</remarks>
-    private async Task<KeyValue?> ReadAsync(ByteString key, CancellationToken cancellationToken) =>
-        (await session.Client.RetryForever.GetAsync(new RangeRequest { Key = key }, cancellationToken)).Kvs
-            is [{ Lease: 0 } item] ? item : null;
+    /// <returns>Null if another consumer has taken the item since it was read.</returns>
+    private async Task<Hold?> TryHoldAsync(KeyValue item, long deliveries)
+    {
+        var (key, count) = (_keys.HoldOf(item.Key), _keys.CountOf(item.Key));
+        var take = new TxnRequest
+        {
+            Success = { Keys.Put(key, ByteString.Empty, session.LeaseId), Keys.Put(count, ByteString.Empty, lease: 0) },
+        };
+        take.Compare.Add(Keys.IsAsMade(item.Key, item.CreateRevision));
+        take.Compare.Add(Keys.IsAsMade(key, createRevision: 0));
+        take.Compare.Add(Keys.HasVersion(count, deliveries));
+
+        // Not canceled with the caller: only the outcome tells whether there is a hold to release.
+        var taken = await session.CommitToEndAsync(take, usesReserve: true);
+        return taken.Succeeded ? new Hold(session, key, taken.Revision, item, deliveries + 1) : null;
+    }
 
     /// <summary>A lock on an item. Releasing it makes the item available again.</summary>
-    private sealed class Hold(Session session, ByteString key, long fence, KeyValue item)
+    private sealed class Hold(Session session, ByteString key, long fence, KeyValue item, long deliveries)
         : LockHandle(session, key, fence)
     {
         public KeyValue Item => item;
+
+        public long Deliveries => deliveries;
+
+        /// <summary>Whether the release moves the item to the end of the queue.</summary>
+        public bool HasFailed { get; set; }
+
+        private protected override async Task ReleaseAsync()
+        {
+            try
+            {
+                if (HasFailed)
+                {
+                    var put = new RequestOp { RequestPut = new PutRequest { Key = item.Key, IgnoreValue = true } };
+                    await Session.Client.WithReserve.TxnAsync(
+                        new TxnRequest { Compare = { IsOwner }, Success = { put } }, Session.Lost);
+                }
+            }
+            catch (Exception e) when (e is RpcException or OperationCanceledException)
+            {
+                // The item keeps its place until its next failure. The caller gets the exception of its function.
+            }
+
+            await base.ReleaseAsync();
+        }
     }
 }

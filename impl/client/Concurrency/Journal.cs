@@ -29,7 +29,7 @@ internal sealed class Journal(Session session, string prefix)
     private readonly Stack<Page> _free = new();
 
     /// <summary>Completes when the outcome of the transaction is known, or the session is disposed.</summary>
-    public async Task<CommitResult> CommitAsync(TxnRequest request)
+    public async Task<CommitResult> CommitAsync(TxnRequest request, RetryForever client)
     {
         Page? page;
         lock (_gate)
@@ -39,8 +39,7 @@ internal sealed class Journal(Session session, string prefix)
 
         // The page of a rejected commit is not reused, because its version is unknown.
         page ??= new Page(StrictUtf8.Encode(prefix + session.NewName()));
-        var answer = await SendAsync(request, page);
-        session.Committed(answer.Header.Revision);
+        var answer = await SendAsync(request, page, client);
 
         // An earlier attempt leaves the next version. A lower one is the record of an older commit, from a backup.
         var result = answer.Succeeded
@@ -58,9 +57,8 @@ internal sealed class Journal(Session session, string prefix)
     }
 
     /// <summary>Sends a commit, and reports a rejection only if no attempt can take effect.</summary>
-    private async Task<TxnResponse> SendAsync(TxnRequest request, Page page)
+    private async Task<TxnResponse> SendAsync(TxnRequest request, Page page, RetryForever client)
     {
-        var client = session.Client.RetryForever;
         try
         {
             return await client.TxnAsync(Bind(request, page), session.Closed);
@@ -88,16 +86,9 @@ internal sealed class Journal(Session session, string prefix)
         var inner = request.Clone();
         inner.Success.Add(Note(page, Yes));
         inner.Failure.Add(Note(page, No));
-        var bound = new TxnRequest();
-        bound.Compare.Add(new Compare
-        {
-            Key = page.Key,
-            Target = Compare.Types.CompareTarget.Version,
-            Version = page.Version,
-        });
-
+        var bound = new TxnRequest { Compare = { Keys.HasVersion(page.Key, page.Version) } };
         bound.Success.Add(new RequestOp { RequestTxn = inner });
-        bound.Failure.Add(new RequestOp { RequestRange = new RangeRequest { Key = page.Key } });
+        bound.Failure.Add(Keys.Get(page.Key));
         return bound;
     }
 

@@ -14,8 +14,14 @@ internal static class Keys
         CreateRevision = createRevision,
     };
 
+    /// <summary>Succeeds while a key has been put a number of times since its creation.</summary>
+    public static Compare HasVersion(ByteString key, long version) =>
+        new() { Key = key, Target = Compare.Types.CompareTarget.Version, Version = version };
+
     /// <summary>The prefix of the keys below a name: the name and a slash.</summary>
     public static ByteString Below(ByteString name) => ByteString.CopyFrom([.. name.Span, (byte)'/']);
+
+    public static RequestOp Get(ByteString key) => new() { RequestRange = new RangeRequest { Key = key } };
 
     public static RequestOp Put(ByteString key, ByteString value, long lease) =>
         new() { RequestPut = new PutRequest { Key = key, Value = value, Lease = lease } };
@@ -42,20 +48,20 @@ internal static class Keys
     /// <param name="options">The keys and the kinds of changes to wait for.</param>
     /// <param name="read">The header of the caller's last read of the keys.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <param name="only">The keys of the range that matter; null for all.</param>
+    /// <param name="ends">Whether a response ends the wait; null if any change does.</param>
     /// <returns>May complete without a change: callers must read the keys again.</returns>
     public static async Task ChangeAsync(
         Session session,
         ClientWatchOptions options,
         ResponseHeader read,
         CancellationToken cancellationToken,
-        HashSet<ByteString>? only = null)
+        Func<WatchResponse, bool>? ends = null)
     {
         try
         {
             await foreach (var response in session.Client.WatchAsync(After(read, options), cancellationToken))
             {
-                if (response.Events.Any(change => only?.Contains(change.Kv.Key) != false))
+                if (ends?.Invoke(response) ?? response.Events.Count > 0)
                 {
                     return;
                 }

@@ -62,7 +62,8 @@ public class LockHandle : IAsyncDisposable
 
     /// <summary>Releases the lock.</summary>
     /// <remarks>
-    /// The operation completes when a server has confirmed the release, or when the session has ended.
+    /// The operation completes when a server has confirmed the release, or when the session has ended. After
+    /// <see cref="VigilClientOptions.RequestTimeout"/>, it completes too, and the release continues in the background.
     /// </remarks>
     /// <exception cref="RpcException">
     /// The user may no longer delete the key. The client keeps trying for as long as the session lasts.
@@ -74,9 +75,12 @@ public class LockHandle : IAsyncDisposable
         {
             _sessionEnd.Unregister();
             _ending.Cancel();
-            return IsDeleted ? ValueTask.CompletedTask : new ValueTask(Claims.ReleaseAsync(Session, Key, Fence));
+            return IsDeleted ? ValueTask.CompletedTask : new ValueTask(Session.WaitForReleaseAsync(ReleaseAsync()));
         }
     }
+
+    /// <inheritdoc cref="Claims.ReleaseAsync"/>
+    private protected virtual Task ReleaseAsync() => Claims.ReleaseAsync(Session, Key, Fence);
 
     private void Lose()
     {

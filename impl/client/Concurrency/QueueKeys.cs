@@ -7,6 +7,8 @@ namespace Vigil.Client.Concurrency;
 /// <remarks>
 /// An item has no lease. Its key is <c>NAME/ID</c>, where the ID is the producer's lease ID, a hyphen and a number,
 /// both in hexadecimal. A consumer holds the item with the key <c>NAME/.held-ID</c>, which has the consumer's lease.
+/// Each consumer also puts <c>NAME/.count-ID</c>, whose version is the number of deliveries. Items are ordered by their
+/// last modification, so putting an item again moves it to the end.
 /// </remarks>
 internal sealed class QueueKeys(string name)
 {
@@ -16,6 +18,7 @@ internal sealed class QueueKeys(string name)
     private const int MinLeaseDigits = 10;
 
     private readonly ByteString _prefix = StrictUtf8.Encode($"{name}/");
+    private readonly ByteString _counts = StrictUtf8.Encode($"{name}/.count-");
 
     /// <summary>The range that contains the items, possibly with other keys.</summary>
     public KeySelector Items { get; } = KeySelector.Between($"{name}/0", $"{name}/g");
@@ -34,7 +37,7 @@ internal sealed class QueueKeys(string name)
         return StrictUtf8.Encode($"{name}/{zeros}{id}");
     }
 
-    /// <summary>Whether a key in <see cref="Items"/> has the form of an item.</summary>
+    /// <summary>Whether a key in <see cref="All"/> has the form of an item.</summary>
     public bool IsItem(ByteString key)
     {
         var id = key.Span[_prefix.Length..];
@@ -45,4 +48,8 @@ internal sealed class QueueKeys(string name)
     /// <summary>Returns the key with which a consumer holds an item.</summary>
     public ByteString HoldOf(ByteString item) =>
         ByteString.CopyFrom([.. Holds.Key.Span, .. item.Span[_prefix.Length..]]);
+
+    /// <summary>Returns the key that counts the deliveries of an item.</summary>
+    public ByteString CountOf(ByteString item) =>
+        ByteString.CopyFrom([.. _counts.Span, .. item.Span[_prefix.Length..]]);
 }

@@ -27,26 +27,17 @@ namespace Vigil.Client.Concurrency;
 /// </remarks>
 public sealed class Session : IAsyncDisposable
 {
-    private readonly SessionOptions _options;
     private readonly LeaseHandle _lease;
     private readonly CancellationTokenSource _closed = new();
     private readonly Journal _journal;
-
-    /// <summary>Guards the fields below.</summary>
-    private readonly object _gate = new();
     private long _numbers;
-
-    /// <summary>The cluster that granted the lease, and the revision of the last commit.</summary>
-    private StoreMark _store;
 
     private Session(VigilClient client, SessionOptions options, LeaseGrantResponse grant, long since)
     {
         Client = client;
         LeaseId = grant.ID;
-        _options = options;
-        _store = new StoreMark(grant.Header.ClusterId, Revision: 0);
         _journal = new Journal(this, options.JournalPrefix);
-        _lease = new LeaseHandle(client.LeaseIssuer with { Verify = VerifyStoreAsync }, grant.ID, grant.TTL, since);
+        _lease = new LeaseHandle(client.LeaseIssuer, grant.ID, grant.TTL, since);
     }
 
     /// <summary>Gets the client that the session uses. Disposing the session does not dispose the client.</summary>
@@ -124,32 +115,33 @@ public sealed class Session : IAsyncDisposable
     /// <summary>
     /// Ends the session and revokes its lease, so that other sessions can acquire its locks immediately.
     /// </summary>
-    /// <remarks>If no server can be reached, the operation gives up after the lease's time to live.</remarks>
+    /// <remarks>
+    /// If no server responds within <see cref="VigilClientOptions.RequestTimeout"/>, the operation completes. The
+    /// revocation and pending commits continue until the lease expires or you dispose the client.
+    /// </remarks>
     public ValueTask DisposeAsync()
     {
         using (CallerContext.Leave())
         {
-            return new ValueTask(EndAsync());
+            return new ValueTask(WaitForReleaseAsync(EndAsync()));
         }
     }
 
-    /// <summary>Canceled once the session is disposed: from then on, nothing waits for responses.</summary>
+    /// <summary>Canceled once a disposed session's lease has ended: no commit can take effect later.</summary>
     internal CancellationToken Closed => _closed.Token;
 
     /// <summary>
     /// Like the public method, but completes only when the outcome is known or the session is disposed.
     /// </summary>
-    internal Task<CommitResult> CommitToEndAsync(TxnRequest request) => _journal.CommitAsync(request);
+    internal Task<CommitResult> CommitToEndAsync(TxnRequest request, bool usesReserve = false) =>
+        _journal.CommitAsync(request, usesReserve ? Client.WithReserve : Client.RetryForever);
+
+    /// <inheritdoc cref="Abandonable.WaitAtMostAsync"/>
+    internal Task WaitForReleaseAsync(Task release) =>
+        Abandonable.WaitAtMostAsync(release, Client.RequestTimeout, Client.Time);
 
     /// <summary>Creates a name that is unique across all sessions.</summary>
-    internal string NewName()
-    {
-        lock (_gate)
-        {
-            _numbers++;
-            return $"{LeaseId:x}-{_numbers:x}";
-        }
-    }
+    internal string NewName() => $"{LeaseId:x}-{Interlocked.Increment(ref _numbers):x}";
 
     /// <summary>Runs an operation until the caller cancels it or the session ends.</summary>
     /// <exception cref="OperationCanceledException">The caller canceled the operation.</exception>
@@ -172,15 +164,6 @@ public sealed class Session : IAsyncDisposable
         using (CallerContext.Leave())
         {
             return WorkAsync(work, Closed, cancellationToken);
-        }
-    }
-
-    /// <summary>Records the revision of a commit, which the store must keep.</summary>
-    internal void Committed(long revision)
-    {
-        lock (_gate)
-        {
-            _store = _store with { Revision = Math.Max(_store.Revision, revision) };
         }
     }
 
@@ -248,30 +231,15 @@ public sealed class Session : IAsyncDisposable
     {
         // Taken before the request: the lease starts later, and so also expires later.
         var since = client.Time.GetTimestamp();
-        var grant = await client.GrantLeaseAsync(options.TimeToLive, cancellationToken);
+        var grant = await client.GrantSessionAsync(options.TimeToLive, cancellationToken);
         return new Session(client, options, grant, since);
-    }
-
-    /// <summary>Checks that the store that renewed the lease still has the session's commits.</summary>
-    /// <exception cref="StoreResetException">The store was reset.</exception>
-    private async Task VerifyStoreAsync(ResponseHeader renewal, CancellationToken cancellationToken)
-    {
-        StoreMark store;
-        lock (_gate)
-        {
-            store = _store;
-        }
-
-        // The probe is only needed after a commit, which has shown that the user may read the journal.
-        var key = StrictUtf8.Encode($"{_options.JournalPrefix}{LeaseId:x}");
-        await store.VerifyAsync(renewal, key, probe => Client.RetryForever.GetAsync(probe, cancellationToken));
     }
 
     private async Task EndAsync()
     {
         try
         {
-            await _lease.DisposeAsync();
+            await _lease.RevokeAsync();
         }
         finally
         {

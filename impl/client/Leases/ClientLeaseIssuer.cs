@@ -6,14 +6,16 @@ namespace Vigil.Client.Leases;
 /// <summary>Renews and releases leases on the servers of a client.</summary>
 /// <param name="Client">The client.</param>
 /// <param name="Keeper">The client's stream of renewals.</param>
+/// <param name="Histories">The writes of the client's leases. A renewal counts only if the store has them.</param>
 /// <param name="Closed">Canceled when the client is disposed.</param>
-internal sealed record ClientLeaseIssuer(VigilClient Client, LeaseKeeper Keeper, CancellationToken Closed)
-    : ILeaseIssuer
+internal sealed record ClientLeaseIssuer(
+    VigilClient Client, LeaseKeeper Keeper, LeaseHistories Histories, CancellationToken Closed) : ILeaseIssuer
 {
-    /// <summary>Checks the header of each renewal, which counts only if the check doesn't throw.</summary>
-    public Func<ResponseHeader, CancellationToken, Task>? Verify { get; init; }
-
     public TimeProvider Time => Client.Time;
+
+    public TimeSpan RequestTimeout => Client.RequestTimeout;
+
+    public void Follow(long leaseId, CancellationToken ending) => Histories.Follow(leaseId, ending);
 
     public Exception ClosedException() => new ObjectDisposedException(nameof(VigilClient));
 
@@ -21,7 +23,8 @@ internal sealed record ClientLeaseIssuer(VigilClient Client, LeaseKeeper Keeper,
         long leaseId, TimeSpan failover, Action<Exception> onRetry, CancellationToken cancellationToken)
     {
         var renewal = await Keeper.RepeatAsync(leaseId, failover, onRetry, cancellationToken);
-        await (Verify?.Invoke(renewal.Answer.Header, cancellationToken) ?? Task.CompletedTask);
+        await Histories.VerifyAsync(
+            leaseId, renewal.Answer.Header, probe => Client.RetryForever.GetAsync(probe, cancellationToken));
         return renewal;
     }
 

@@ -11,6 +11,12 @@ internal interface ILeaseIssuer
     /// <summary>Canceled when the issuer is disposed or has failed.</summary>
     CancellationToken Closed { get; }
 
+    /// <summary>The longest time for which a holder waits for a release.</summary>
+    TimeSpan RequestTimeout { get; }
+
+    /// <summary>Makes the renewals of a new lease fail if the store loses its keys, until the token ends.</summary>
+    void Follow(long leaseId, CancellationToken ending);
+
     /// <summary>Creates the exception that says why <see cref="Closed"/> was canceled.</summary>
     Exception ClosedException();
 

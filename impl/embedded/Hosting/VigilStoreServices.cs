@@ -89,6 +89,7 @@ public static class VigilStoreServices
     /// <returns>The same builder, so that calls can be chained.</returns>
     /// <remarks>
     /// The check fails if an embedded store has stopped or waits for its disk, or if no server with a leader responds.
+    /// It also fails during a <c>CORRUPT</c> alarm. A full store is degraded, because it serves reads and deletes.
     /// </remarks>
     public static IHealthChecksBuilder AddVigilStore(
         this IHealthChecksBuilder builder,
@@ -141,8 +142,16 @@ public static class VigilStoreServices
         public async Task<HealthCheckResult> CheckHealthAsync(
             HealthCheckContext context, CancellationToken cancellationToken)
         {
-            await store.Backend.ProbeAsync(cancellationToken);
-            return HealthCheckResult.Healthy($"The store is at revision {store.CurrentRevision}.");
+            try
+            {
+                await store.Backend.ProbeAsync(cancellationToken);
+                return HealthCheckResult.Healthy($"The store is at revision {store.CurrentRevision}.");
+            }
+            catch (StoreException e) when (e.Error == StoreError.NoSpace)
+            {
+                // The service must keep running, because it may be the one that deletes keys.
+                return HealthCheckResult.Degraded(e.Message, e);
+            }
         }
     }
 

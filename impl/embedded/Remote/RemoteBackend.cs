@@ -28,7 +28,18 @@ internal sealed class RemoteBackend(RemoteConnection connection) : IStoreBackend
 
     public void ThrowIfEnded(CancellationToken cancellationToken) => connection.ThrowIfEnded(cancellationToken);
 
-    public Task ProbeAsync(CancellationToken cancellationToken) => TxnAsync(new TxnOp([], [], []), cancellationToken);
+    public async Task ProbeAsync(CancellationToken cancellationToken)
+    {
+        await TxnAsync(new TxnOp([], [], []), cancellationToken);
+        await connection.CallAsync(
+            async token => await ListAlarmsAsync(token) switch
+            {
+                [] => true,
+                var alarms when alarms.Contains(Api.AlarmType.Corrupt) => throw Api.EtcdErrors.Corrupt.ToException(),
+                _ => throw Api.EtcdErrors.NoSpace.ToException(),
+            },
+            cancellationToken);
+    }
 
     public Task<RangeResult> GetAsync(RangeOp request, CancellationToken cancellationToken) =>
         connection.CallAsync(
@@ -164,6 +175,19 @@ internal sealed class RemoteBackend(RemoteConnection connection) : IStoreBackend
         if (error != StoreError.None)
         {
             throw new StoreException(error);
+        }
+    }
+
+    private async Task<Api.AlarmType[]> ListAlarmsAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return [.. (await Client.AlarmAsync(new(), cancellationToken)).Alarms.Select(static one => one.Alarm)];
+        }
+        catch (Grpc.Core.RpcException e) when (Refusals.IsDenial(e))
+        {
+            // A user who may not list the alarms can still be served.
+            return [];
         }
     }
 }

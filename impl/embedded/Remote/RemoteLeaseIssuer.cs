@@ -12,6 +12,10 @@ internal sealed class RemoteLeaseIssuer(RemoteConnection connection) : ILeaseIss
 
     public CancellationToken Closed => connection.Closed;
 
+    public TimeSpan RequestTimeout => _client.RequestTimeout;
+
+    public void Follow(long leaseId, CancellationToken ending) => _client.Follow(leaseId, ending);
+
     public Exception ClosedException() => new ObjectDisposedException(nameof(VigilStore));
 
     public Task<(LeaseKeepAliveResponse Answer, long Since)> RenewAsync(

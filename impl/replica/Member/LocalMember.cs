@@ -129,10 +129,13 @@ internal sealed class LocalMember
     }
 
     /// <exception cref="RpcException">The quota would be exceeded, or the data is damaged.</exception>
-    internal void Admit(long bytes)
+    internal void Admit(long bytes, ServerCallContext context)
     {
         Admit();
-        CheckQuota(bytes);
+        if (bytes > 0 && !Space.TryAdmit(bytes) && !Space.MayExceed(bytes, context))
+        {
+            throw EtcdErrors.NoSpace.ToException();
+        }
     }
 
     /// <summary>The maximum size that a put adds.</summary>
@@ -143,11 +146,7 @@ internal sealed class LocalMember
             : PairBytes + put.Key.Length + put.Value.Length;
 
     /// <exception cref="RpcException">The quota would be exceeded, or the data is damaged.</exception>
-    internal void AdmitLease()
-    {
-        Admit();
-        CheckQuota(MvccStore.LeaseBytes);
-    }
+    internal void AdmitLease(ServerCallContext context) => Admit(MvccStore.LeaseBytes, context);
 
     /// <summary>Changes the store on behalf of the server itself.</summary>
     internal async ValueTask<Result<T>> WriteAsync<T>(StoreCommand command, CancellationToken cancellationToken)
@@ -171,6 +170,13 @@ internal sealed class LocalMember
 
         var growth = Growth.Of(command, Store);
         var shortage = Budget.TryReserve(command, growth);
+        if (shortage is { IsFull: true } && growth.Items > 0 && Space.MayExceed(growth.RequestBytes, context))
+        {
+            // Like a delete, the write then needs memory only for its request.
+            growth = new Growth(Items: 0, KeyBytes: 0, growth.RequestBytes);
+            shortage = Budget.TryReserve(command, growth);
+        }
+
         if (shortage is { EndsWithFlush: true } && Cluster is ClusterNode node)
         {
             shortage = await ReserveAfterFlushAsync(node, command, growth, context.CancellationToken);
@@ -265,27 +271,6 @@ internal sealed class LocalMember
         if (Space.IsAlarmOver)
         {
             Supervisor.Run("member.disarm", Space.DisarmAsync);
-        }
-    }
-
-    /// <summary>Refuses a write for which there is no room, and any that adds data while NOSPACE is raised.</summary>
-    private void CheckQuota(long bytes)
-    {
-        if (bytes == 0)
-        {
-            return;
-        }
-
-        if (!Space.TryAdmit(bytes))
-        {
-            throw EtcdErrors.NoSpace.ToException();
-        }
-
-        // A write that is refused because of another member's alarm must not raise this member's: otherwise the
-        // alarms would come back while an operator disarms them one by one.
-        if (Alarms.IsNoSpace)
-        {
-            throw EtcdErrors.NoSpace.ToException();
         }
     }
 }

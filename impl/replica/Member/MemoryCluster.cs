@@ -93,7 +93,7 @@ internal sealed class MemoryCluster(
         ValueTask.FromResult(alarms.Apply(request));
 
     /// <inheritdoc/>
-    public void RaiseNoSpace() => alarms.Raise(identity.MemberId, AlarmType.Nospace);
+    public void RaiseNoSpace() => alarms.Raise(identity.MemberId, AlarmType.Nospace, isAutomatic: true);
 
     /// <inheritdoc/>
     public ValueTask<long> KeepAliveAsync(long id, CancellationToken cancellationToken) =>

@@ -19,6 +19,9 @@ internal sealed class SpaceCheck(LocalMember member)
     /// <summary>The bytes of a disk that are kept free for deletes and compactions; at most a quarter.</summary>
     private const long ReserveBytes = 256 << 20;
 
+    /// <summary>The most bytes by which a full store grows for the writes that lead to deletes.</summary>
+    private const long MaxExcessBytes = 4 << 20;
+
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Orders a request for the alarm and the look that notices its end.</summary>
@@ -37,6 +40,9 @@ internal sealed class SpaceCheck(LocalMember member)
     /// <summary>The bytes that may be admitted before the disk is measured again.</summary>
     private long _unmeasuredBytes;
 
+    /// <summary>The least size at which a write has exceeded the limits; the maximum while there is room.</summary>
+    private long _fullBytes = long.MaxValue;
+
     /// <summary>The member's disk; null if its space is not managed. Set before the member runs.</summary>
     public DiskSpace? Disk { get; set; }
 
@@ -52,7 +58,11 @@ internal sealed class SpaceCheck(LocalMember member)
     private bool EndsByItself => member.Alarms.ListAutomatic().Contains(member.Identity.MemberId)
         || member.Alarms.IsRecovered(member.Identity.MemberId, AlarmType.Nospace);
 
-    /// <summary>Whether a write fits in the quota and on the disk. If it does not, the alarm is raised.</summary>
+    /// <summary>Whether a write may add data. If the quota or the disk has no room for it, raises the alarm.</summary>
+    /// <remarks>
+    /// Another member's alarm must not raise this member's: otherwise the alarms would come back while an operator
+    /// disarms them one by one.
+    /// </remarks>
     public bool TryAdmit(long bytes)
     {
         // Fast writers can fill a small disk between two periodic measurements.
@@ -62,13 +72,41 @@ internal sealed class SpaceCheck(LocalMember member)
             NoteDisk(disk.FreeBytes - (2 * bytes), disk.TotalBytes);
         }
 
-        if (!_isDiskFull && FitsInQuota(bytes, tenths: 10))
+        if (_isDiskFull || !FitsInQuota(bytes, tenths: 10))
         {
-            return true;
+            Raise(bytes);
+            return false;
         }
 
-        Raise(bytes);
-        return false;
+        if (member.Alarms.IsNoSpace)
+        {
+            return false;
+        }
+
+        Volatile.Write(ref _fullBytes, long.MaxValue);
+        return true;
+    }
+
+    /// <summary>Whether a full store admits a write from its <see cref="SpaceReserve"/>.</summary>
+    /// <remarks>A compaction renews the reserve. An alarm that only an operator has raised admits nothing.</remarks>
+    public bool MayExceed(long bytes, ServerCallContext call)
+    {
+        var isRaised = member.Alarms.IsNoSpace;
+        if (!SpaceReserve.IsAskedBy(call) || (isRaised && member.Alarms.ListAutomatic().Count == 0))
+        {
+            return false;
+        }
+
+        if (!isRaised)
+        {
+            Raise(bytes);
+        }
+
+        var size = member.Store.SizeBytes;
+        var full = Math.Min(size, Volatile.Read(ref _fullBytes));
+        Volatile.Write(ref _fullBytes, full);
+        var quota = member.Limits.QuotaBytes > 0 ? member.Limits.QuotaBytes : long.MaxValue;
+        return size + bytes - full <= Math.Min(Math.Min(MaxExcessBytes, quota), Disk?.TotalBytes / 32 ?? quota);
     }
 
     /// <summary>Creates the error for a write that doesn't fit in memory. A full store raises the alarm.</summary>

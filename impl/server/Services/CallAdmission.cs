@@ -19,7 +19,7 @@ namespace Vigil.Server;
 internal sealed class CallAdmission(LocalMember member) : Interceptor
 {
     /// <summary>Called with a unary request just before its service gets it. Only the simulator sets it.</summary>
-    public Action<object>? OnAdmitted { get; set; }
+    public Action<object, ServerCallContext>? OnAdmitted { get; set; }
 
     /// <inheritdoc/>
     public override async Task<TResponse> UnaryServerHandler<TRequest, TResponse>(
@@ -29,7 +29,7 @@ internal sealed class CallAdmission(LocalMember member) : Interceptor
         await HoldUntilReadyAsync(context);
         try
         {
-            OnAdmitted?.Invoke(request);
+            OnAdmitted?.Invoke(request, context);
             var response = await continuation(request, context);
             if (response is AuthUserListResponse or AuthUserGetResponse or AuthRoleListResponse or AuthRoleGetResponse)
             {

@@ -76,7 +76,7 @@ internal sealed class KvService : KV.KVBase
     public override async Task<PutResponse> Put(PutRequest request, ServerCallContext context)
     {
         AdmitSize(request);
-        _member.Admit(_member.CostOf(request));
+        _member.Admit(_member.CostOf(request), context);
         var put = (await WriteAsync<PutResult>(request.ToOp(), context)).ValueOrThrow();
         return put.ToWire(_member.Header(put.Revision));
     }
@@ -101,7 +101,7 @@ internal sealed class KvService : KV.KVBase
         {
             var success = CostOf(request.Success);
             var failure = CostOf(request.Failure);
-            _member.Admit(Math.Max(success, failure));
+            _member.Admit(Math.Max(success, failure), context);
             TxnCheck.Changes(op).ThrowIfAny();
         }
 
@@ -154,7 +154,7 @@ internal sealed class KvService : KV.KVBase
     {
         if (_member.Budget.CheckOperands(op) is > StoreBudget.SmallKeptBytes and var keptBytes)
         {
-            _member.Admit(keptBytes);
+            _member.Admit(keptBytes, context);
         }
 
         var result = await _member.ProposeAsync(new WriteCommand(op), context);

@@ -30,7 +30,7 @@ internal sealed class LeaseService : Api.Lease.LeaseBase
     /// <inheritdoc/>
     public override async Task<LeaseGrantResponse> LeaseGrant(LeaseGrantRequest request, ServerCallContext context)
     {
-        _member.AdmitLease();
+        _member.AdmitLease(context);
         Result<LeaseGrantResult> result;
         do
         {

@@ -68,6 +68,7 @@ public sealed class EmbeddedStoreTests
         .Operation(HoldAndReleaseAsync, "Hold")
         .Operation(store => store.EnableTelemetry(NullLoggerFactory.Instance, null))
         .Operation(store => store.Log(static logger => logger.IsEnabled(LogLevel.Error)), "Log")
+        .Operation(store => store.Backend.ProbeAsync(CancellationToken.None), "Probe")
         .Operation(store => store.PutAsync("a", "x"))
         .Finally(store => store.DisposeAsync().AsTask())
         .WithMaxCalls(before: 1, perThread: 1, after: 0)

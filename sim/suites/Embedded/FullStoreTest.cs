@@ -65,6 +65,9 @@ internal sealed class FullStoreTest
     private static Task CompactAsync(VigilStore store) =>
         store.CompactRevision < store.CurrentRevision ? store.CompactAsync(store.CurrentRevision) : Task.CompletedTask;
 
+    private static async Task<bool> IsHealthyAsync(VigilStore store) =>
+        await InterferenceTest.FailureOfAsync(store.Backend.ProbeAsync(CancellationToken.None)) is null;
+
     private async Task FillAsync(VigilStore store)
     {
         var keys = _random.OneOf("keys", [int.MaxValue, 3]);
@@ -87,6 +90,7 @@ internal sealed class FullStoreTest
             await _world.Delay(TimeSpan.FromMilliseconds(1));
         }
 
+        Require(!await IsHealthyAsync(store) || await PutAsync(), "A full store counts as healthy.");
         var isUsed = App.Disk.UsedBytes > _limits.DiskBytes / 4 || App.Stats.SizeBytes > _limits.HeapBytes / 5;
         Require(isUsed, $"A put is rejected with only {App.Stats.SizeBytes} bytes of data.");
 
@@ -146,6 +150,7 @@ internal sealed class FullStoreTest
         await CompactAsync(store);
         await (_random.Chance("defragments", 20) ? store.DefragmentAsync() : Task.CompletedTask);
         Require(await _store.TryPutAsync(store, "k", 100), "A put is rejected after all keys were compacted.");
+        Require(await IsHealthyAsync(store), "The health check fails after all keys were compacted.");
     }
 
     private void SetCapacity(long bytes)

@@ -13,6 +13,9 @@ namespace Vigil.Sim.Suites;
 /// </summary>
 internal sealed class InterferenceTest
 {
+    /// <summary>The quota of the server, which a few large values fill.</summary>
+    public const int QuotaBytes = 400 << 10;
+
     /// <summary>The time in which a client reacts to a change.</summary>
     public static readonly TimeSpan Soon = TimeSpan.FromSeconds(10);
 
@@ -27,6 +30,10 @@ internal sealed class InterferenceTest
         ("MissingLease", SessionInterference.UseMissingLeaseAsync),
         ("DeletedHold", SessionInterference.DeleteHoldAsync),
         ("HeldItems", SessionInterference.HoldAllItemsAsync),
+        ("FailingItem", QueueInterference.FailItemAsync),
+        ("FullQueue", QueueInterference.DrainFullStoreAsync),
+        ("CrowdedQueue", static test => QueueInterference.CrowdAsync(test, 4, 24, test.Draw.Below("backlog", 2) == 1)),
+        ("DisposalInOutage", LifetimeInterference.DisposeInOutageAsync),
         ("PausedHolder", LifetimeInterference.PauseHolderAsync),
         ("DisposedClient", LifetimeInterference.DisposeClientAsync),
     ];
@@ -34,12 +41,12 @@ internal sealed class InterferenceTest
     private InterferenceTest(SimWorld world)
     {
         (World, Draw) = (world, new WorkloadRandom(world.Scheduler.Choices));
-        var cluster = SimCluster.Start(world, new(), static plan => plan with { Store = new(), Limits = new() });
+        var cluster = SimCluster.Start(
+            world, new(), static plan => plan with { Store = new(), Limits = new() { QuotaBytes = QuotaBytes } });
         Server = cluster.InMemory ?? throw Invariant.Unreachable("The default options have no members.");
         Process = world.Scheduler.NewProcess("client");
         Process.OnFailure = (task, failure) => world.Threw("the client", task, failure);
-        var connection = world.Network.Connect(Process, Server.Name).Intercept(Hook);
-        Client = new VigilClient([connection], new(), Process.Clock, Process, Process);
+        Client = Connect();
         Other = new VigilClient(
             [world.Network.Connect(world.Test, Server.Name)], new(), world.Clock, world.Test, world.Test);
     }
@@ -75,6 +82,10 @@ internal sealed class InterferenceTest
         return operation.IsCanceled ? new TaskCanceledException(operation) : operation.Exception?.InnerException;
     }
 
+    /// <summary>Creates a client like <see cref="Client"/>, with another connection.</summary>
+    public VigilClient Connect() =>
+        new([World.Network.Connect(Process, Server.Name).Intercept(Hook)], new(), Process.Clock, Process, Process);
+
     /// <summary>Requires that an operation throws an exception of a type.</summary>
     public async Task RequireAsync<TException>(string operation, Task running)
         where TException : Exception
@@ -85,7 +96,8 @@ internal sealed class InterferenceTest
             $"Expected {typeof(TException).Name} from {operation}, but got {failure?.GetType().Name ?? "a result"}.");
     }
 
-    private static Task RunAsync(SimWorld world, Func<InterferenceTest, Task> scenario)
+    /// <summary>Runs one execution of a scenario.</summary>
+    public static Task RunAsync(SimWorld world, Func<InterferenceTest, Task> scenario)
     {
         var test = new InterferenceTest(world);
         return test.Process.Spawn("main", () => scenario(test));

@@ -1,3 +1,6 @@
+using Grpc.Core;
+using Vigil.Client;
+using Vigil.Client.Concurrency;
 using Vigil.Embedded;
 
 namespace Vigil.Sim.Suites;
@@ -26,6 +29,29 @@ internal static class LifetimeInterference
         world.Check(lease.IsLost, "A lease that may have expired during a pause doesn't count as lost.");
         await world.Delay(TimeToLive / 30);
         world.Check(lease is { IsLost: true, Lost.IsCancellationRequested: true }, "A lost lease has come back.");
+    }
+
+    /// <summary>A disposal during an outage ends in time, and takes effect when the outage is over.</summary>
+    public static async Task DisposeInOutageAsync(InterferenceTest test)
+    {
+        var (world, client, never) = (test.World, test.Client, CancellationToken.None);
+        await using var store = await VigilStore.ConnectAsync(client);
+        await using var session = await Session.OpenAsync(client, never);
+        var (kind, term) = (test.Draw.Below("disposed", 4), TimeSpan.FromMinutes(10));
+        var held = await new DistributedMutex(session, "lock").LockAsync(never);
+        IAsyncDisposable[] all = [held, session, await client.HoldLeaseAsync(term), await store.HoldLeaseAsync(term)];
+        test.Hook.Before = static _ => throw new RpcException(new Status(StatusCode.Unavailable, "down"));
+
+        var begin = world.Clock.GetTimestamp();
+        await all[kind].DisposeAsync();
+        var waited = world.Clock.GetElapsedTime(begin);
+        test.Hook.Before = null;
+
+        world.Check(waited <= client.RequestTimeout, $"The disposal of a {all[kind].GetType().Name} took {waited}.");
+        await world.Delay(InterferenceTest.Soon);
+        var left = ((await test.Other.GetAsync(KeySelector.Prefix("lock/"), never)).Count,
+            (await test.Other.ListLeasesAsync(never)).Leases.Count);
+        world.Check(left == (kind < 2 ? 0 : 1, kind == 0 ? 3 : 2), $"The locks and leases that are left are {left}.");
     }
 
     /// <summary>A lease of a disposed client or store is lost, and names that cause.</summary>

@@ -94,7 +94,7 @@ internal static class SessionInterference
             Never));
 
         var left = (await test.Other.GetAsync(KeySelector.Prefix(Queue), Never)).Kvs;
-        if (left.All(IsHold))
+        if (left.All(static pair => pair.Value.IsEmpty))
         {
             test.World.Fail("ExactlyOnce", "A consumer has removed an item that it no longer held.");
         }

@@ -105,6 +105,7 @@ internal sealed class OwnershipScenario(SimWorld world, VigilCluster cluster, Re
             return;
         }
 
+        TimeSpan releasedAt;
         await using (held)
         {
             if (_holders.Enter(worker.Name, held, isAlone))
@@ -116,9 +117,13 @@ internal sealed class OwnershipScenario(SimWorld world, VigilCluster cluster, Re
                     await DeleteKeyAsync(worker, held);
                 }
             }
+
+            releasedAt = cluster.Now;
         }
 
-        if (!held.IsLost && world.Choose("uses again", 3) == 2 && await IsStillOwnerAsync(worker, session, held))
+        // A release that has timed out continues in the background. The worker's clock can be fast.
+        if (!held.IsLost && cluster.Now - releasedAt < worker.Client.RequestTimeout / 2
+            && world.Choose("uses again", 3) == 2 && await IsStillOwnerAsync(worker, session, held))
         {
             world.Fail("Fenced", $"{worker.Name} can still write with token {held.Fence}, which it has released");
         }

@@ -29,6 +29,12 @@ internal sealed class QueueScenario(SimWorld world, VigilCluster cluster) : IRec
 
     /// <summary>The items whose consumer was told that they were removed.</summary>
     private readonly SortedSet<string> _removed = new(StringComparer.Ordinal);
+
+    /// <summary>The items that a consumer took while a rival may have been at work.</summary>
+    private readonly SortedSet<string> _unordered = new(StringComparer.Ordinal);
+
+    /// <summary>The calls of consumers that have begun, and those that have ended with their item.</summary>
+    private (int Begun, int Ended) _calls;
     private TimeSpan _changed;
 
     public async Task WorkAsync(RecipeWorker worker)
@@ -55,7 +61,7 @@ internal sealed class QueueScenario(SimWorld world, VigilCluster cluster) : IRec
 
     public void Check(StoreReader store)
     {
-        var left = store.ReadAll(Name + "/");
+        var left = store.ReadAll(Name + "/").Where(static value => value.Length > 0).ToList();
         if (left.Count > left.Distinct().Count() || left.Any(item => _removed.Contains(item) || !_sent.Contains(item)))
         {
             world.Fail("ExactlyOnce", $"{string.Join(", ", left)} are left, {string.Join(", ", _removed)} were taken");
@@ -66,9 +72,10 @@ internal sealed class QueueScenario(SimWorld world, VigilCluster cluster) : IRec
             world.Fail("ExactlyOnce", $"No worker processed \"{missing}\", which the queue no longer has.");
         }
 
-        // A newer item can overtake an item while a consumer holds it.
+        // A newer item can overtake an item while a consumer holds it, and when consumers collide.
         if (left is [var oldest, ..] && _added.TryGetValue(oldest, out var added) && !WasHeld(store, oldest)
-            && _processed.FirstOrDefault(item => _added.GetValueOrDefault(item) > added) is { } newer)
+            && _processed.Except(_unordered).FirstOrDefault(item => _added.GetValueOrDefault(item) > added)
+                is { } newer)
         {
             world.Fail("FirstInFirstOut", $"{newer} was taken, but {oldest}, which was added before it, is left");
         }
@@ -158,12 +165,19 @@ internal sealed class QueueScenario(SimWorld world, VigilCluster cluster) : IRec
         session = doomed ?? session;
         using var timeout = worker.Timeout(20);
         _changed = cluster.Now;
-        var item = "";
+        var (item, ended) = ("", _calls.Ended);
+        _calls.Begun++;
         try
         {
             await new DistributedQueue(session, worker.Shared(Name)).ProcessNextAsync(
-                (next, _) => ProcessAsync(worker, session, item = Encoding.UTF8.GetString(next.Value.Span), crashes),
+                (next, _) =>
+                {
+                    item = Encoding.UTF8.GetString(next.Value.Span);
+                    _unordered.UnionWith(_calls.Begun > ended + 1 ? [item] : []);
+                    return ProcessAsync(worker, session, item, crashes);
+                },
                 timeout.Token);
+            _calls.Ended++;
             world.Reach(RecipeTest.Used);
             if (!_removed.Add(item))
             {

@@ -130,20 +130,26 @@ public sealed class RecipeExamples
         await using var session = await Session.OpenAsync(client, token);
         await using var doomed = await Session.OpenAsync(client, token);
         var mails = new DistributedQueue(session, "mails");
-        var first = await mails.EnqueueAsync("first"u8.ToArray(), token);
-        await mails.EnqueueAsync("second"u8.ToArray(), token);
+        await mails.EnqueueAsync("first"u8.ToArray(), token);
+        var second = await mails.EnqueueAsync("second"u8.ToArray(), token);
         await Assert.ThrowsAsync<InvalidDataException>(
             () => mails.ProcessNextAsync((_, _) => throw new InvalidDataException(), token));
         await Assert.ThrowsAsync<SessionLostException>(() => new DistributedQueue(doomed, "mails").ProcessNextAsync(
             async (item, lost) =>
             {
-                Assert.Equal(first, item.Revision);
-                Assert.Equal("second", await TakeAsync(mails, token));
+                Assert.Equal((second, 1), (item.Revision, item.DeliveryCount));
+                Assert.Equal("first", await TakeAsync(mails, token));
                 await client.RevokeLeaseAsync(doomed.LeaseId, token);
                 await Task.Delay(Timeout.Infinite, lost);
             },
             token));
-        Assert.Equal("first", await TakeAsync(mails, token));
+        await mails.ProcessNextAsync(
+            (item, _) =>
+            {
+                Assert.Equal((second, 2), (item.Revision, item.DeliveryCount));
+                return Task.CompletedTask;
+            },
+            token);
         Assert.Equal(0, (await client.GetAsync(KeySelector.Prefix("mails/"), token)).Count);
     });
 
@@ -158,7 +164,7 @@ public sealed class RecipeExamples
             await consumers[0].EnqueueAsync(Encoding.UTF8.GetBytes(mail), token);
         }
 
-        // The oldest item is held while each consumer misses what the other one takes. It then returns.
+        // The oldest item is held while each consumer misses what the other one takes. It then moves to the end.
         await Assert.ThrowsAsync<InvalidDataException>(() => consumers[0].ProcessNextAsync(
             async (_, _) =>
             {
@@ -170,7 +176,7 @@ public sealed class RecipeExamples
                 throw new InvalidDataException();
             },
             token));
-        foreach (var mail in mails[50..].Prepend(mails[0]))
+        foreach (var mail in mails[50..].Append(mails[0]))
         {
             Assert.Equal(mail, await TakeAsync(consumers[1], token));
         }

@@ -84,6 +84,19 @@ public sealed class HostingTests : IDisposable
         Assert.Equal("red", _builder.Configuration["Color"]);
     }
 
+    [Theory(Timeout = Hang.Milliseconds)]
+    [InlineData(Api.AlarmType.Nospace, HealthStatus.Degraded)]
+    [InlineData(Api.AlarmType.Corrupt, HealthStatus.Unhealthy)]
+    public async Task The_health_check_shows_an_alarm(Api.AlarmType alarm, HealthStatus status)
+    {
+        await using var server = await VigilHost.StartForTestAsync();
+        await using var client = Vigil.Client.Hosting.VigilChannel.Connect(server.Urls[0]);
+        _builder.Services.AddVigilStore(_ => VigilStore.ConnectAsync(client));
+        using var host = await StartAsync();
+        await client.AlarmAsync(new() { Action = Api.AlarmRequest.Types.AlarmAction.Activate, Alarm = alarm });
+        Assert.Equal(status, await CheckAsync(host));
+    }
+
     [Fact(Timeout = Hang.Milliseconds)]
     public async Task The_configuration_follows_the_keys_and_outlasts_a_listener_that_throws()
     {

@@ -22,16 +22,24 @@ internal sealed class QuotaCheck(
     /// <summary>The rejection that each open request must get; null for none.</summary>
     private readonly Dictionary<object, Api.EtcdError?> _expected = new(ReferenceEqualityComparer.Instance);
 
+    /// <summary>The open requests that ask a full store for its reserve, which has rules of its own.</summary>
+    private readonly HashSet<object> _mayExceed = new(ReferenceEqualityComparer.Instance);
+
     /// <summary>The member's heap. An index that takes an eighth of it can fill it, with its reserves.</summary>
     public required long HeapBytes { get; init; }
 
     /// <summary>A request reaches its service. A joining member may have held the request since it arrived.</summary>
-    public void OnAdmitted(object request)
+    public void OnAdmitted(object request, ServerCallContext call)
     {
         if (CostOf(request) is { } bytes)
         {
             Observe();
             _expected[request] = Expect(bytes);
+            if (call.RequestHeaders.GetValue("vigil-space") == "reserve"
+                && _expected[request] == Api.EtcdErrors.NoSpace)
+            {
+                _mayExceed.Add(request);
+            }
         }
     }
 
@@ -54,6 +62,7 @@ internal sealed class QuotaCheck(
         {
             _expected.Remove(request, out var expected);
             var refused = answer is RpcException refusal ? Which(refusal) : null;
+            expected = _mayExceed.Remove(request) && refused is null ? null : expected;
             var isFull = expected is null && refused == Api.EtcdErrors.NoSpace && bytes > 0
                 && store.IndexBytes > HeapBytes / 8;
             if (refused != expected && !isFull && (refused is not null || answer is not RpcException))

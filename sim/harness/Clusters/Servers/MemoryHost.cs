@@ -97,6 +97,7 @@ internal sealed class MemoryHost : ServerHost
             HeapBytes = member.Memory.Plan.HeapBytes,
         };
         member.Space.OnRoom = quota.OnRoom;
+        Assembly.Services.Admission.OnAdmitted = quota.OnAdmitted;
         var answers = new AnswerCheck(Name, member, written: new(), addedAfter: [], _plan.OnBroken);
         var assembly = Assembly;
         server.OnCalled = (method, request) =>
