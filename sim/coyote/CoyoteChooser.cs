@@ -2,9 +2,9 @@ using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.Coyote;
 
-/// <summary>Makes each process of one execution an operation of Coyote, which decides who goes next.</summary>
+/// <summary>Makes each <see cref="Lane"/> of an execution an operation of Coyote, which picks the next one.</summary>
 /// <remarks>
-/// An operation is enabled while its process has an enabled step, and Coyote also picks which of them it takes. The
+/// An operation is enabled while its lane has an enabled step, and Coyote also picks which of them it takes. The
 /// workload, latencies and faults are no matter of scheduling, and follow from the seed.
 /// </remarks>
 /// <param name="coyote">The scheduler, which has begun the execution.</param>
@@ -12,7 +12,7 @@ namespace Vigil.Sim.Coyote;
 internal sealed class CoyoteChooser(CoyoteScheduler coyote, ulong seed) : IChooser
 {
     private readonly RandomWalk _values = new(seed);
-    private readonly Dictionary<SimProcess, int> _operations = [];
+    private readonly Dictionary<Lane, int> _operations = [];
 
     /// <summary>The operation of each enabled step.</summary>
     private readonly List<int> _owners = [];
@@ -52,8 +52,18 @@ internal sealed class CoyoteChooser(CoyoteScheduler coyote, ulong seed) : IChoos
         return place;
     }
 
+    /// <inheritdoc/>
+    public void Taken(Step step, IReadOnlyList<Footprint> touched)
+    {
+        // Each decision of PCT looks at all operations that have not completed.
+        if (step.Lane.HasEnded && _operations.Remove(step.Lane, out var operation))
+        {
+            coyote.Complete(operation);
+        }
+    }
+
     /// <summary>Finds the operations of the enabled steps.</summary>
-    /// <returns>The state for Q-learning: a hash of the number of enabled steps of each operation.</returns>
+    /// <returns>The state for Q-learning: a hash of the number of enabled steps of each kind of lane.</returns>
     private int FindOperations(ReadOnlySpan<Step> enabled)
     {
         _owners.Clear();
@@ -61,9 +71,9 @@ internal sealed class CoyoteChooser(CoyoteScheduler coyote, ulong seed) : IChoos
         var state = 0;
         foreach (var step in enabled)
         {
-            if (!_operations.TryGetValue(step.Lane.Process, out var operation))
+            if (!_operations.TryGetValue(step.Lane, out var operation))
             {
-                _operations.Add(step.Lane.Process, operation = coyote.AddOperation());
+                _operations.Add(step.Lane, operation = coyote.AddOperation());
             }
 
             _owners.Add(operation);
@@ -73,7 +83,7 @@ internal sealed class CoyoteChooser(CoyoteScheduler coyote, ulong seed) : IChoos
             }
 
             // A sum doesn't depend on the order of the steps.
-            state = unchecked(state + RandomWalk.At(seed: 0, operation, int.MaxValue));
+            state = unchecked(state + RandomWalk.At(seed: 0, step.Lane.Kind, int.MaxValue));
         }
 
         Concurrency = Math.Max(Concurrency, _enabled.Count);

@@ -27,6 +27,7 @@ internal sealed class CoyoteScheduler
 
     private static readonly FieldInfo Status = Member<FieldInfo>("Runtime.ControlledOperation", "Status");
     private static readonly object Enabled = Enum.Parse(Status.FieldType, nameof(Enabled));
+    private static readonly object Completed = Enum.Parse(Status.FieldType, nameof(Completed));
     private static readonly Type OperationList = typeof(List<>).MakeGenericType(TypeOf("Runtime.ControlledOperation"));
 
     /// <summary>An operation needs a runtime. This one runs nothing, and keeps one operation per ID.</summary>
@@ -55,13 +56,19 @@ internal sealed class CoyoteScheduler
     private readonly object? _scheduler;
     private readonly object? _strategy;
     private readonly FieldInfo? _length;
-    private readonly List<object> _operations = [];
+
+    /// <summary>The operations of this execution, followed by spare ones.</summary>
+    private readonly List<object> _operations;
     private readonly IList _candidates = (IList?)Activator.CreateInstance(OperationList) ?? Array.Empty<object>();
     private uint _iterations;
+    private int _count;
 
     /// <summary>Creates a scheduler for one of Coyote's strategies.</summary>
-    public CoyoteScheduler(Strategy strategy)
+    /// <param name="strategy">The strategy.</param>
+    /// <param name="ended">A scheduler that is not used again, or null. Its operations are expensive to create.</param>
+    public CoyoteScheduler(Strategy strategy, CoyoteScheduler? ended = null)
     {
+        _operations = ended?._operations ?? [];
         _scheduler = Setup.Invoke(null, [Configure(strategy), CreateTrace.Invoke(null, null)]);
         _strategy = StrategyOf.GetValue(_scheduler);
         _length = Array.Find(Lengths, length => length.DeclaringType == _strategy?.GetType());
@@ -78,7 +85,7 @@ internal sealed class CoyoteScheduler
     /// <param name="length">The <see cref="Length"/> over which to spread the priority changes or delays.</param>
     public void Begin(int seed, int length)
     {
-        _operations.Clear();
+        _count = 0;
         _length?.SetValue(_strategy, length);
         Seed.SetValue(Generator.GetValue(_scheduler), (uint)seed);
         Initialize.Invoke(_scheduler, [_iterations++, Log]);
@@ -88,11 +95,17 @@ internal sealed class CoyoteScheduler
     /// <remarks>Each has its own group. Within a group, PCT and delay bounding choose at random.</remarks>
     public int AddOperation()
     {
-        var operation = Create("Runtime.ControlledOperation", (ulong)_operations.Count + 1, "process", null, Runtime);
-        Status.SetValue(operation, Enabled);
-        _operations.Add(operation);
-        return _operations.Count - 1;
+        if (_count == _operations.Count)
+        {
+            _operations.Add(Create("Runtime.ControlledOperation", (ulong)_count + 1, "task", null, Runtime));
+        }
+
+        Status.SetValue(_operations[_count], Enabled);
+        return _count++;
     }
+
+    /// <summary>Ends an operation. It must not be enabled again.</summary>
+    public void Complete(int operation) => Status.SetValue(_operations[operation], Completed);
 
     /// <summary>Chooses the operation that runs next.</summary>
     /// <param name="enabled">The indexes of the enabled operations.</param>
@@ -124,9 +137,9 @@ internal sealed class CoyoteScheduler
         report,
         isBugFound: false,
         bugReport: "",
-        _operations.Count,
+        _count,
         concurrency,
-        groups: _operations.Count,
+        groups: _count,
         StepCount.GetValue(_scheduler) as int? ?? 0,
         isAtStepLimit: false,
         IsFair.GetValue(_scheduler) is true);

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Coyote;
 using Vigil.Sim.Engine;
 using Vigil.Sim.Strategies;
@@ -25,6 +26,8 @@ internal sealed class CoyoteSearch(Strategy strategy, int estimatedLength = Coyo
 
     /// <summary>The lengths of executions that have ended, but are not in <see cref="_longest"/> yet.</summary>
     private readonly Queue<int> _lengths = [];
+
+    private readonly ConcurrentStack<CoyoteScheduler> _ended = [];
 
     private int _begun;
     private int _learned;
@@ -54,7 +57,7 @@ internal sealed class CoyoteSearch(Strategy strategy, int estimatedLength = Coyo
         }
 
         // Coyote uses System.Random, whose first numbers are correlated if seeds are consecutive.
-        var coyote = _learner ?? new CoyoteScheduler(strategy);
+        var coyote = _learner ?? new CoyoteScheduler(strategy, _ended.TryPop(out var ended) ? ended : null);
         coyote.Begin(RandomWalk.At(~seed, 0, int.MaxValue), _longest > 0 ? _longest : estimatedLength);
         return new CoyoteChooser(coyote, seed);
     }
@@ -64,6 +67,11 @@ internal sealed class CoyoteSearch(Strategy strategy, int estimatedLength = Coyo
     {
         var ended = (CoyoteChooser)chooser;
         ended.Coyote.AddTo(_report, ended.Concurrency);
+        if (_learner is null)
+        {
+            _ended.Push(ended.Coyote);
+        }
+
         if (strategy != Strategy.CoyoteRandom)
         {
             _lengths.Enqueue(ended.Coyote.Length);

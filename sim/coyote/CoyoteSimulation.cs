@@ -6,7 +6,7 @@ using Vigil.Sim.Testing;
 namespace Vigil.Sim.Coyote;
 
 /// <summary>
-/// Runs a service in fast mode like <see cref="Simulation"/>, but lets Coyote decide which process takes the next step.
+/// Runs a service in fast mode like <see cref="Simulation"/>, but lets Coyote decide which task takes the next step.
 /// </summary>
 /// <remarks>
 /// If the options have the default strategy, <see cref="Strategy.Random"/>, the search uses

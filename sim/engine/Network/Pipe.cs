@@ -496,6 +496,7 @@ internal sealed class Pipe
             _arrived.Enqueue(frame);
         }
 
+        _lane.HasEnded |= frame.IsLast;
         OnDelivered?.Invoke(frame);
         Depart();
         Serve();

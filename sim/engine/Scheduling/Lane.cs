@@ -66,6 +66,13 @@ internal sealed class Lane : SynchronizationContext, IControlledContext
     /// <summary>The spawned task; null before the task has begun, and for timers and messages.</summary>
     public Task? Work { get; set; }
 
+    /// <summary>Whether its task has ended or its last message has arrived. A stray step can still follow.</summary>
+    public bool HasEnded
+    {
+        get => field || Work is { IsCompleted: true };
+        set;
+    }
+
     /// <inheritdoc/>
     public override SynchronizationContext CreateCopy() => this;
 

@@ -122,16 +122,16 @@ public sealed class CoyoteSchedulingTests
     [Theory]
     [MemberData(nameof(Strategies))]
     [Trait("Category", "Slow")]
-    public void Coyote_reports_an_operation_for_each_process_of_a_sweep(Strategy strategy)
+    public void Coyote_reports_an_operation_for_each_task_and_stream_of_a_sweep(Strategy strategy)
     {
         var setup = new Setup(SuiteCatalog.Server) { Workload = FixedWorkloads.Reconnects };
         var result = SuiteSearch.Of(setup, executions: 2, strategy).Run();
         Assert.Null(result.Failure);
         Assert.NotNull(result.Coyote);
 
-        // At least the faults, three clients, and the server.
-        Assert.InRange(result.Coyote.Operations, 2 * 5, 2 * 12);
-        Assert.InRange(result.Coyote.MaxConcurrency, 4, 12);
+        // The execution has only about five processes.
+        Assert.InRange(result.Coyote.Operations, 2 * 20, 2 * 500);
+        Assert.InRange(result.Coyote.MaxConcurrency, 4, 50);
     }
 
     [Fact]
