@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
@@ -20,6 +21,9 @@ internal static class WireBinding
 
     /// <summary>The status of a call for which there is not enough memory.</summary>
     public static readonly Status OutOfMemory = new(StatusCode.ResourceExhausted, "vigil: out of memory");
+
+    /// <summary>The checked form of each method. A process can start many members, and they share these.</summary>
+    private static readonly ConditionalWeakTable<IMethod, IMethod> CheckedMethods = [];
 
     /// <summary>Like <see cref="OutOfMemory"/>, with the cause.</summary>
     public static Status OutOfMemoryFor(string cause) => new(OutOfMemory.StatusCode, $"{OutOfMemory.Detail}: {cause}");
@@ -55,6 +59,13 @@ internal static class WireBinding
         Election.BindService(new CheckedBinder(binder), service);
 
     private static Method<TRequest, TResponse> Checked<TRequest, TResponse>(Method<TRequest, TResponse> method)
+        where TRequest : class
+        where TResponse : class =>
+        (Method<TRequest, TResponse>)(CheckedMethods.TryGetValue(method, out var known)
+            ? known
+            : CheckedMethods.GetOrAdd(method, CreateChecked(method)));
+
+    private static Method<TRequest, TResponse> CreateChecked<TRequest, TResponse>(Method<TRequest, TResponse> method)
         where TRequest : class
         where TResponse : class
     {

@@ -7,16 +7,23 @@ namespace Vigil.Sim.Engine;
 /// network.Listen(server);</c></example>
 internal sealed class SimServer : ServiceBinderBase
 {
-    private readonly Dictionary<string, Func<Exchange, Task>> _methods = new(StringComparer.Ordinal);
+    /// <summary>Enough for all of etcd's methods, so that the table doesn't grow in each execution.</summary>
+    private const int UsualMethods = 64;
 
-    /// <summary>Formats the requests and responses of each method, with the messages' own ToString.</summary>
-    private readonly Dictionary<string, (Func<byte[], string?> Request, Func<byte[], string?> Response)> _words =
-        new(StringComparer.Ordinal);
-
+    private readonly Dictionary<string, IServedMethod> _methods = new(UsualMethods, StringComparer.Ordinal);
     private readonly List<OpenCall> _open = [];
 
     /// <summary>Creates a server without services.</summary>
     public SimServer(SimProcess process) => Process = process;
+
+    private interface IServedMethod
+    {
+        Task ServeAsync(Exchange exchange);
+
+        string? FormatRequest(byte[] payload);
+
+        string? FormatResponse(byte[] payload);
+    }
 
     /// <summary>The process that it runs in.</summary>
     public SimProcess Process { get; }
@@ -118,11 +125,11 @@ internal sealed class SimServer : ServiceBinderBase
     /// The functions that format the messages of a method; null for a method that is not served here.
     /// </summary>
     internal (Func<byte[], string?> Request, Func<byte[], string?> Response)? WordsOf(string method) =>
-        _words.TryGetValue(method, out var words) ? words : null;
+        _methods.TryGetValue(method, out var served) ? (served.FormatRequest, served.FormatResponse) : null;
 
     internal void Accept(Exchange exchange)
     {
-        if (!_methods.TryGetValue(exchange.Method, out var handler))
+        if (!_methods.TryGetValue(exchange.Method, out var served))
         {
             var status = new Status(StatusCode.Unimplemented, $"Method {exchange.Method} is not implemented.");
             exchange.CompleteAtServer(status, []);
@@ -130,7 +137,7 @@ internal sealed class SimServer : ServiceBinderBase
         }
 
         // Not awaited: the wrapper lets no exception out.
-        _ = Process.Spawn(exchange.Method, () => handler(exchange));
+        _ = Process.Spawn(exchange.Method, () => served.ServeAsync(exchange));
     }
 
     /// <summary>Runs a unary call. A refusal is returned as a status, because rethrowing it is expensive.</summary>
@@ -195,10 +202,7 @@ internal sealed class SimServer : ServiceBinderBase
         _open.Add(call);
         long? leftAt = null;
         using var leaving = left.UnsafeRegister(_ => leftAt = Process.Clock.GetTimestamp(), null);
-#pragma warning disable RS0030 // These options keep the continuation in its lane.
-        await answer.ConfigureAwait(
-            ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
-#pragma warning restore RS0030
+        await answer.WithoutThrowing();
         _open.Remove(call);
         if (call.Disturbances == Process.Disturbances)
         {
@@ -214,13 +218,22 @@ internal sealed class SimServer : ServiceBinderBase
         Method<TRequest, TResponse> method,
         Func<ServerCall<TRequest, TResponse>, Task<(TResponse? Response, Status Status)>> handler)
         where TRequest : class
+        where TResponse : class =>
+        _methods.Add(method.FullName, new ServedMethod<TRequest, TResponse>(this, method, handler));
+
+    /// <summary>A method with its handler. Its messages are formatted with their own ToString.</summary>
+    private sealed class ServedMethod<TRequest, TResponse>(
+        SimServer server,
+        Method<TRequest, TResponse> method,
+        Func<ServerCall<TRequest, TResponse>, Task<(TResponse? Response, Status Status)>> handler) : IServedMethod
+        where TRequest : class
         where TResponse : class
     {
-        _words.Add(
-            method.FullName,
-            (payload => Codec.Decode(method.RequestMarshaller, payload).ToString(),
-            payload => Codec.Decode(method.ResponseMarshaller, payload).ToString()));
-        _methods.Add(method.FullName, async exchange =>
+        public string? FormatRequest(byte[] payload) => Codec.Decode(method.RequestMarshaller, payload).ToString();
+
+        public string? FormatResponse(byte[] payload) => Codec.Decode(method.ResponseMarshaller, payload).ToString();
+
+        public async Task ServeAsync(Exchange exchange)
         {
             Status status;
             var message = Frame.Message([], isLast: true);
@@ -241,15 +254,15 @@ internal sealed class SimServer : ServiceBinderBase
             {
                 status = new Status(StatusCode.Cancelled, "The call was canceled.");
             }
-            catch (Exception failure) when (Process.IsAlive)
+            catch (Exception failure) when (server.Process.IsAlive)
             {
                 // As in a real server, the client learns only that something threw, and the operator learns what.
                 status = new Status(StatusCode.Unknown, "Exception was thrown by handler.");
-                OnFailure?.Invoke(method.FullName, failure);
+                server.OnFailure?.Invoke(method.FullName, failure);
             }
 
             exchange.CompleteAtServer(status, message.Payload, message.PartBytes);
-        });
+        }
     }
 
     /// <summary>A unary call in progress. Compared by reference.</summary>

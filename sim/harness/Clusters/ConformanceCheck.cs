@@ -67,7 +67,7 @@ internal abstract class ConformanceCheck
         await faults.RunBesideAsync("nemesis", () => WithinAsync(
             SpawnAll("script", client => client.RunScriptAsync()), Times.Script, "the clients' scripts"));
         AfterScripts();
-        await World.Delay(Times.Quiet);
+        await QuietAsync();
         await HealAsync();
         Clients.ForEach(client => client.Hurry(wakes: Workload.World.Members > 0));
 
@@ -91,6 +91,9 @@ internal abstract class ConformanceCheck
     protected virtual void AfterScripts()
     {
     }
+
+    /// <summary>Waits for the phase of <see cref="PhaseTimes.Quiet"/>.</summary>
+    protected virtual Task QuietAsync() => World.Delay(Times.Quiet);
 
     /// <summary>Ends the faults that remain.</summary>
     protected abstract Task HealAsync();

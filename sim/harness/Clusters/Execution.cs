@@ -21,6 +21,7 @@ internal sealed class Execution : ConformanceCheck
     private readonly WatcherTrace? _watchers;
     private TimeSpan _busy;
     private ulong? _class;
+    private bool _isEnding;
 
     private Execution(SimWorld world, Workload workload, ActiveMutant mutants, MessageLog? log, StepTrace? trace)
         : base(world, workload, log is null ? null : log.Recorded)
@@ -78,6 +79,9 @@ internal sealed class Execution : ConformanceCheck
 
     /// <inheritdoc/>
     protected override IServers Servers => _servers;
+
+    /// <summary>An automatic compaction is always pending.</summary>
+    private bool SkipsIdleTime => Workload.World is { SkipsIdleTime: true, KeepsMs: 0, KeepsRevisions: 0 };
 
     /// <summary>Runs a workload and judges it.</summary>
     /// <param name="workload">The clients' scripts and the faults.</param>
@@ -165,8 +169,13 @@ internal sealed class Execution : ConformanceCheck
     }
 
     /// <inheritdoc/>
-    protected override Task RestAsync(TimeSpan calm) => _servers.HasMembers
-        ? new IdleWait(_servers, _network, _driver.Clock).WaitAsync(calm, Times.Healing)
+    protected override Task QuietAsync() =>
+        SkipsIdleTime ? SkipIdleTimeAsync(PhaseTimes.CalmAlone, Times.Quiet) : base.QuietAsync();
+
+    /// <inheritdoc/>
+    protected override Task RestAsync(TimeSpan calm) =>
+        _servers.HasMembers ? new IdleWait(_servers, _network, _driver.Clock).WaitAsync(calm, Times.Healing)
+        : SkipsIdleTime ? SkipIdleTimeAsync(PhaseTimes.CalmOfOneServer(calm), Times.Healing)
         : base.RestAsync(calm);
 
     /// <inheritdoc/>
@@ -192,9 +201,31 @@ internal sealed class Execution : ConformanceCheck
     {
         if (!_servers.HasMembers)
         {
-            // The wait was longer than three progress notification intervals. In a cluster it is shorter than one.
+            // A watch was given three intervals for its notification. In a cluster, the wait is shorter than one.
             Clients.ForEach(client => client.CheckNotified(FinalRevision ?? 0));
         }
+    }
+
+    /// <summary>Waits until the servers are idle, and the clients neither wait for nor observe anything.</summary>
+    private Task SkipIdleTimeAsync(TimeSpan calm, TimeSpan longest)
+    {
+        var seq = History.Seq;
+        var wait = new IdleWait(_servers, _network, _driver.Clock)
+        {
+            AreClientsBusy = AreClientsBusy,
+            PollInterval = PhaseTimes.CalmAlone,
+        };
+        return wait.WaitAsync(calm, longest);
+
+        bool AreClientsBusy()
+        {
+            var hasNewRecords = seq != History.Seq;
+            seq = History.Seq;
+            return hasNewRecords || Clients.Exists(static client => client.IsWaiting) || (_isEnding && HasTimers());
+        }
+
+        // For example, the server keeps the timer of a revoked lease until its deadline.
+        bool HasTimers() => _servers.Processes.Any(process => _scheduler.CountTimers(process) > 0);
     }
 
     private ExecutionReport Judge()
@@ -311,6 +342,7 @@ internal sealed class Execution : ConformanceCheck
     private async Task CheckAtEndAsync()
     {
         _servers.InMemory?.Stop();
+        _isEnding = true;
         await RestAsync(PhaseTimes.CalmAlone);
         var checks = new FinalChecks(Workload.World, _servers, History, _driver, Fail);
         await checks.CheckStoresAsync();

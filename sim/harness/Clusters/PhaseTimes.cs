@@ -41,6 +41,9 @@ internal sealed record PhaseTimes(TimeSpan Healing, TimeSpan Quiet)
     /// </summary>
     public int StepsMax => (int)(200_000 * (Script / Work));
 
+    /// <summary>Without elections, a client's first retry succeeds. Its backoff lasts at most 3 seconds.</summary>
+    public static TimeSpan CalmOfOneServer(TimeSpan calm) => calm == CalmWithClients ? TimeSpan.FromSeconds(4) : calm;
+
     /// <summary>Returns the time limits for a workload.</summary>
     public static PhaseTimes Of(Workload workload)
     {

@@ -8,6 +8,9 @@ internal static class WorkloadGenerator
     /// <summary>Enough keys to split a leaf of the small index twice.</summary>
     private const int MaxKeys = 9;
 
+    /// <summary>The share of workloads that stay idle for minutes, so that every periodic timer fires.</summary>
+    private const int LongIdlePercent = 10;
+
     /// <summary>The profile of <see cref="WithAllOptions"/>: the features that concern keys and watches.</summary>
     private static readonly WorkloadProfile AllOptions = new WorkloadProfile { Faults = FaultOptions.None }.Densely()
         .With(Feature.Quota, 0).With(Feature.Status, 0).With(Feature.Probes, 0).With(Feature.Gateway, 0);
@@ -73,6 +76,7 @@ internal static class WorkloadGenerator
         {
             Keys = random.OneOf("key count", [plain.World.Keys, MaxKeys]),
             ThinksMs = plain.World.ThinksMs,
+            SkipsIdleTime = plain.World.SkipsIdleTime,
             Merges = random.Chance("shares watches", 50),
             FragmentBytes = random.OneOf("fragment bytes", [0, 1, 60, 200]),
         };
@@ -111,6 +115,7 @@ internal static class WorkloadGenerator
         List<ClientScript> scripts =
             [.. Enumerable.Range(0, clients).Select(i => steps.Script(profile.Scripts[i % profile.Scripts.Count]))];
         var faults = profile.Faults.Draw(random, clients, world.Members);
+        world = world with { SkipsIdleTime = !random.Chance("long idle times", LongIdlePercent) };
         return new FeatureDraws(random, profile, new Workload(world, scripts, faults)).Draw(mayFragment: true);
     }
 }

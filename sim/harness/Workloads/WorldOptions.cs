@@ -170,6 +170,10 @@ internal sealed record WorldOptions
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Preempts { get; init; }
 
+    /// <summary>Whether each phase without writes ends once no event, response or expiry is pending.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool SkipsIdleTime { get; init; }
+
     /// <summary>The options that differ from their defaults.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public Tuning Tuning { get; init; }

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Vigil.Client;
 using Vigil.Model;
+using Vigil.Seams;
 using Vigil.Sim.Harness;
 
 namespace Vigil.Sim.Suites;
@@ -23,8 +24,13 @@ internal sealed class LibraryTarget(VigilClient client) : IStoreTarget
         }
     }
 
-    public Task<Response> SendAsync(Request request) =>
-        ResponseOfAsync(_calls.SendAsync(request, CancellationToken.None), static response => response);
+    public async Task<Response> SendAsync(Request request) =>
+        await _calls.SendAsync(request, CancellationToken.None) switch
+        {
+            ({ } response, _) => response,
+            (_, { } failure) => new RefusedResponse(ModelMapping.OutcomeOf(failure).Error ?? throw failure),
+            _ => throw Invariant.Unreachable("A call has no result."),
+        };
 
     /// <summary>Reads a range in parts.</summary>
     public Task<Response> StreamAsync(RangeRequest range) => _calls.StreamAsync(range, CancellationToken.None);

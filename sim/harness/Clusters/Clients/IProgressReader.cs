@@ -9,6 +9,9 @@ internal interface IProgressReader
     /// </summary>
     const int MaxRestMs = 1_000;
 
+    /// <summary>Gets whether it waits for a response, or for its first notification since the calm began.</summary>
+    bool IsWaiting { get; }
+
     /// <summary>Called when writes and faults have ended.</summary>
     void CalmBegins();
 

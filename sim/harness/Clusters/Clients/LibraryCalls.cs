@@ -1,6 +1,9 @@
+using Grpc.Core;
 using Vigil.Client;
 using Vigil.Model;
 using Vigil.Seams;
+using Vigil.Sim.Engine;
+using Answer = (Vigil.Model.Response? Response, Grpc.Core.RpcException? Failure);
 using KeyRange = Vigil.Model.KeyRange;
 
 namespace Vigil.Sim.Harness;
@@ -13,7 +16,8 @@ internal sealed class LibraryCalls(VigilClient client)
     private int _calls;
 
     /// <summary>Sends a request. Every other simple one uses the shorthand method.</summary>
-    public Task<Response> SendAsync(Request request, CancellationToken stop)
+    /// <returns>The response, or the error of the call. Rethrowing the error would be expensive.</returns>
+    public Task<Answer> SendAsync(Request request, CancellationToken stop)
     {
         _calls++;
         return (_calls % 2 == 0 ? SendShorthand(request, stop) : null) ?? SendInFullAsync(request, stop);
@@ -32,7 +36,7 @@ internal sealed class LibraryCalls(VigilClient client)
     }
 
     /// <summary>Sends a simple request by its shorthand method; null if there is none.</summary>
-    private Task<Response>? SendShorthand(Request request, CancellationToken stop) => request switch
+    private Task<Answer>? SendShorthand(Request request, CancellationToken stop) => request switch
     {
         PutRequest { PrevKv: false, Lease: 0, IgnoreValue: false, IgnoreLease: false } put =>
             AnswerAsync(PutAsync(put, stop), ModelMapping.FromApi),
@@ -43,24 +47,31 @@ internal sealed class LibraryCalls(VigilClient client)
         _ => null,
     };
 
-    private async Task<Response> SendInFullAsync(Request request, CancellationToken stop) => request switch
+    private Task<Answer> SendInFullAsync(Request request, CancellationToken stop) => request switch
     {
-        PutRequest put => ModelMapping.FromApi(await client.PutAsync(ModelMapping.ToApi(put), stop)),
-        DeleteRangeRequest delete => ModelMapping.FromApi(await client.DeleteAsync(ModelMapping.ToApi(delete), stop)),
-        RangeRequest range => ModelMapping.FromApi(await client.GetAsync(ModelMapping.ToApi(range), stop)),
-        TxnRequest txn => ModelMapping.FromApi(await client.TxnAsync(ModelMapping.ToApi(txn), stop)),
-        CompactRequest compact => new CompactResponse(
-            ModelMapping.RevisionOf((await client.CompactAsync(ToApi(compact), stop)).Header)),
-        LeaseGrantRequest grant => ModelMapping.FromApi(
-            await client.GrantLeaseAsync(new Api.LeaseGrantRequest { ID = grant.Id, TTL = grant.Seconds }, stop)),
-        LeaseRevokeRequest revoke => new LeaseRevokeResponse(
-            ModelMapping.RevisionOf((await client.RevokeLeaseAsync(revoke.Id, stop)).Header)),
-        LeaseKeepAliveRequest keep => ModelMapping.FromApi(await client.KeepLeaseAliveOnceAsync(keep.Id, stop)),
+        PutRequest put => AnswerAsync(client.PutAsync(ModelMapping.ToApi(put), stop), ModelMapping.FromApi),
+        DeleteRangeRequest delete =>
+            AnswerAsync(client.DeleteAsync(ModelMapping.ToApi(delete), stop), ModelMapping.FromApi),
+        RangeRequest range => AnswerAsync(client.GetAsync(ModelMapping.ToApi(range), stop), ModelMapping.FromApi),
+        TxnRequest txn => AnswerAsync(client.TxnAsync(ModelMapping.ToApi(txn), stop), ModelMapping.FromApi),
+        CompactRequest compact => AnswerAsync(
+            client.CompactAsync(ToApi(compact), stop),
+            static response => new CompactResponse(ModelMapping.RevisionOf(response.Header))),
+        LeaseGrantRequest grant => AnswerAsync(
+            client.GrantLeaseAsync(new Api.LeaseGrantRequest { ID = grant.Id, TTL = grant.Seconds }, stop),
+            ModelMapping.FromApi),
+        LeaseRevokeRequest revoke => AnswerAsync(
+            client.RevokeLeaseAsync(revoke.Id, stop),
+            static response => new LeaseRevokeResponse(ModelMapping.RevisionOf(response.Header))),
+        LeaseKeepAliveRequest keep => AnswerAsync(client.KeepLeaseAliveOnceAsync(keep.Id, stop), ModelMapping.FromApi),
         _ => throw Invariant.Unreachable("Unknown request."),
     };
 
-    private static async Task<Response> AnswerAsync<T>(Task<T> call, Func<T, Response> translate) =>
-        translate(await call);
+    private static async Task<Answer> AnswerAsync<T>(Task<T> call, Func<T, Response> translate)
+    {
+        await call.WithoutThrowing();
+        return call.Exception?.InnerException is RpcException failure ? (null, failure) : (translate(await call), null);
+    }
 
     private Task<Api.PutResponse> PutAsync(PutRequest put, CancellationToken stop) =>
         IsText(put.Key) && IsText(put.Value)

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Vigil.Client;
 using Vigil.Sim.Engine;
 
@@ -16,7 +15,7 @@ internal sealed class Pacing(SimProcess client, VigilClientOptions options, int 
     private static readonly TimeSpan ExcusedFor = TimeSpan.FromMinutes(2);
 
     /// <summary>Keyed by the request object, which the library reuses when it retries.</summary>
-    private readonly ConditionalWeakTable<object, Tries> _requests = [];
+    private readonly Dictionary<object, Tries> _requests = new(ReferenceEqualityComparer.Instance);
 
     /// <summary>When the most recent streams ended.</summary>
     private readonly Queue<Moment> _streams = [];
@@ -79,6 +78,9 @@ internal sealed class Pacing(SimProcess client, VigilClientOptions options, int 
         }
     }
 
+    private Tries TriesOf(object request) =>
+        _requests.TryGetValue(request, out var tries) ? tries : _requests[request] = new Tries();
+
     private void CheckPause(int stream, int failures)
     {
         var pause = _renewals[stream - 1].End is { } end
@@ -94,12 +96,12 @@ internal sealed class Pacing(SimProcess client, VigilClientOptions options, int 
     }
 
     /// <summary>Allows a request to be retried until it gets a response, with growing pauses.</summary>
-    public void AllowUnlimitedRetries(object request) => _requests.GetOrCreateValue(request).IsUnlimited = true;
+    public void AllowUnlimitedRetries(object request) => TriesOf(request).IsUnlimited = true;
 
     /// <summary>Records that a request is sent.</summary>
     public void Begin(object request)
     {
-        var tries = _requests.GetOrCreateValue(request);
+        var tries = TriesOf(request);
         if (tries.Count > 0 && tries.End is { } end && IsCalmSince(end))
         {
             var pause = client.Clock.GetElapsedTime(end.At);
@@ -133,7 +135,7 @@ internal sealed class Pacing(SimProcess client, VigilClientOptions options, int 
         }
         else
         {
-            _requests.GetOrCreateValue(request).End = Now;
+            TriesOf(request).End = Now;
             ExhaustedTransactions += request is Api.TxnRequest && CountOf(request) == options.AttemptsMax ? 1 : 0;
         }
     }

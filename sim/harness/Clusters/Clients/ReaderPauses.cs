@@ -1,9 +1,14 @@
+using Vigil.Sim.Engine;
+
 namespace Vigil.Sim.Harness;
 
 /// <summary>The pauses that make a client's watch readers slow, until they are told to hurry.</summary>
 internal sealed class ReaderPauses(TimeProvider clock)
 {
     private readonly CancellationTokenSource _hurry = new();
+
+    /// <summary>The number of readers that are in a pause of virtual time.</summary>
+    public int Resting { get; private set; }
 
     /// <summary>Whether pauses are disabled.</summary>
     public bool IsHurried { get; private set; }
@@ -30,14 +35,9 @@ internal sealed class ReaderPauses(TimeProvider clock)
         await YieldAsync(step.Pace);
         if (step.RestMs > 0)
         {
-            try
-            {
-                await Task.Delay(TimeSpan.FromMilliseconds(step.RestMs), clock, _hurry.Token);
-            }
-            catch (OperationCanceledException) when (IsHurried)
-            {
-                // The pause was ended early.
-            }
+            Resting++;
+            await Task.Delay(TimeSpan.FromMilliseconds(step.RestMs), clock, _hurry.Token).WithoutThrowing();
+            Resting--;
         }
     }
 

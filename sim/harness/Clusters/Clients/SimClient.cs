@@ -67,6 +67,10 @@ internal sealed class SimClient(
     /// <summary>The simulated process that it runs in.</summary>
     public SimProcess Process => (SimProcess)spawner;
 
+    /// <summary>Whether a reader pauses or, after <see cref="Hurry"/>, waits for a response.</summary>
+    public bool IsWaiting =>
+        _pauses.Resting > 0 || (_pauses.IsHurried && _readers.Exists(static reader => reader.IsWaiting));
+
     /// <summary>Takes a step beside those of the script; for null, a copy of the one that it is taking.</summary>
     public Task TakeBeside(ScriptStep? step) =>
         (step ?? Current) is { } taken ? spawner.Spawn("beside", () => TakeAsync(taken)) : Task.CompletedTask;
@@ -189,23 +193,11 @@ internal sealed class SimClient(
         var limited = Limits?.Begin(operation.Request);
         try
         {
-            var response = await _calls.SendAsync(operation.Request, limited?.Token ?? default);
-            limited?.End(null);
-            return Outcome.Ok(response);
-        }
-        catch (RpcException failure)
-        {
+            var (response, failure) = await _calls.SendAsync(operation.Request, limited?.Token ?? default);
             limited?.End(failure);
-            operation.Failure = failure;
-            if (failure.StatusCode == StatusCode.Unimplemented && OnUnimplemented is { } leaveOut)
-            {
-                leaveOut($"{operation.Request.GetType().Name} ({failure.Status.Detail})");
-                return Outcome.Refused(ModelError.Unimplemented);
-            }
-
-            var outcome = ModelMapping.OutcomeOf(failure);
-            StatusCheck.Check(failure, outcome, operation.Request, fail);
-            return outcome;
+            return failure is null
+                ? Outcome.Ok(response ?? throw Invariant.Unreachable("A call has no result."))
+                : OutcomeOf(operation, failure);
         }
         catch (OperationCanceledException canceled)
         {
@@ -216,6 +208,20 @@ internal sealed class SimClient(
 
     /// <inheritdoc/>
     protected override Task ThinkAsync() => Task.Delay(TimeSpan.FromMilliseconds(thinksMs), clock);
+
+    private Outcome OutcomeOf(Operation operation, RpcException failure)
+    {
+        operation.Failure = failure;
+        if (failure.StatusCode == StatusCode.Unimplemented && OnUnimplemented is { } leaveOut)
+        {
+            leaveOut($"{operation.Request.GetType().Name} ({failure.Status.Detail})");
+            return Outcome.Refused(ModelError.Unimplemented);
+        }
+
+        var outcome = ModelMapping.OutcomeOf(failure);
+        StatusCheck.Check(failure, outcome, operation.Request, fail);
+        return outcome;
+    }
 
     /// <summary>Renews the leases concurrently; 0 stands for none.</summary>
     private async Task KeepAliveAsync(params long[] ids)

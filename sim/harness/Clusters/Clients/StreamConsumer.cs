@@ -62,6 +62,8 @@ internal sealed class StreamConsumer(
     /// <summary>Receives each response of a watch with events or progress; null for no callback.</summary>
     public Action<WatchRecord, WatchResponse>? OnResponse { get; init; }
 
+    public bool IsWaiting => _live.Values.Any(static watch => watch is { WantsProgress: true, WasHeard: false });
+
     /// <summary>Other servers may end a stream with any status, as long as its watches can resume.</summary>
     private bool MayEndAnyhow => step.Resumes && OnUnimplemented is not null;
 

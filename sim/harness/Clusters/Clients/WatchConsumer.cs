@@ -71,6 +71,11 @@ internal sealed class WatchConsumer(
     /// <summary>Whether the watch has ended, for any reason.</summary>
     public bool IsOver { get; private set; }
 
+    public bool IsWaiting => !IsOver
+        && (_isProgressOwed
+            || (_wantsCreated && !IsCreated)
+            || (step.ProgressNotify && _responses == _responsesBeforeCalm));
+
     public async Task RunAsync(CancellationToken stop)
     {
         try

@@ -6,15 +6,7 @@ namespace Vigil.Sim.Harness;
 internal static class FaultWaits
 {
     /// <summary>Waits on the clock of the process that injects faults, until <paramref name="stop"/> at most.</summary>
-    public static async Task WaitForEndAsync(this SimProcess process, int milliseconds, CancellationToken stop)
-    {
-        try
-        {
-            await Task.Delay(TimeSpan.FromMilliseconds(milliseconds), process.Clock, stop);
-        }
-        catch (OperationCanceledException) when (stop.IsCancellationRequested)
-        {
-            // The healing phase has begun, which ends every fault early.
-        }
-    }
+    /// <remarks>The healing phase ends every fault early.</remarks>
+    public static async Task WaitForEndAsync(this SimProcess process, int milliseconds, CancellationToken stop) =>
+        await Task.Delay(TimeSpan.FromMilliseconds(milliseconds), process.Clock, stop).WithoutThrowing();
 }

@@ -2,21 +2,25 @@ using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.Harness;
 
-/// <summary>Waits until a cluster has no requested work left and only ticks.</summary>
+/// <summary>Waits until a cluster or a single server has no requested work left and only ticks.</summary>
 /// <remarks>
 /// This way executions don't have to run for as long as the slowest cluster takes to settle. Activity that it can't
 /// detect, such as a client that is about to retry, must finish within the required calm period.
 /// </remarks>
 internal sealed class IdleWait(SimCluster cluster, SimNetwork network, TimeProvider clock, int lastingLeases = 0)
 {
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
-
     /// <summary>The tasks that an idle member runs.</summary>
     private static readonly HashSet<string> Lasting =
     [
         "member", "member.scrub", "member.compact", "member.compare", "peer.send", "/vigil.peerpb.Peer/Send",
         "/vigil.peerpb.ProvenPeer/Send", "/etcdserverpb.Watch/Watch",
     ];
+
+    /// <summary>Whether the clients have had work since the last call; null to look only at the servers.</summary>
+    public Func<bool>? AreClientsBusy { get; init; }
+
+    /// <summary>The time between two looks at the servers.</summary>
+    public TimeSpan PollInterval { get; init; } = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Waits until the cluster has been calm for a while.</summary>
     /// <param name="lasts">The required uninterrupted calm period.</param>
@@ -29,7 +33,7 @@ internal sealed class IdleWait(SimCluster cluster, SimNetwork network, TimeProvi
         for (var waited = TimeSpan.Zero; calm < lasts && waited < longest; waited += PollInterval)
         {
             await Task.Delay(PollInterval, clock);
-            calm = HasSettled() ? calm + PollInterval : TimeSpan.Zero;
+            calm = AreClientsBusy?.Invoke() != true && HasSettled() ? calm + PollInterval : TimeSpan.Zero;
         }
     }
 
@@ -39,6 +43,12 @@ internal sealed class IdleWait(SimCluster cluster, SimNetwork network, TimeProvi
     /// </summary>
     private bool HasSettled()
     {
+        if (cluster.InMemory is { } server)
+        {
+            return server.IsRunning && !network.IsGivingUp && !IsBusy(server.Process)
+                && server.Store.ReadStats().Leases <= lastingLeases;
+        }
+
         var first = default(Server.ClusterStatus);
         foreach (var member in cluster.Members)
         {
