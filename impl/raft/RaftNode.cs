@@ -407,7 +407,8 @@ internal sealed class RaftNode
     /// </remarks>
     private bool CanCampaign => Role != RaftRole.Leader && IsPromotable && !HasUnappliedChange;
 
-    private bool HasUnappliedChange
+    /// <summary>Whether a membership change is committed, but not applied.</summary>
+    public bool HasUnappliedChange
     {
         get
         {

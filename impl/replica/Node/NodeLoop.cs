@@ -323,7 +323,9 @@ internal sealed class NodeLoop
             Observer?.EntriesLost(loss);
         }
 
-        Links.Send(ready.Messages);
+        // A member exits when it learns that its removal is committed, so that news waits for the write.
+        var savesCommit = MustSaveCommit(ready);
+        Links.Send(savesCommit ? [] : ready.Messages);
         if (ready.Snapshot is { } snapshot)
         {
             await Storage.InstallSnapshotAsync(snapshot, ready.HardState ?? default);
@@ -332,11 +334,10 @@ internal sealed class NodeLoop
             Observer?.SnapshotInstalled(snapshot.Index, snapshot.Length + MemberSnapshot.Of(snapshot).Store.Bytes);
         }
 
-        // A new commit index alone is not worth a write: it is learned again after a restart. But not by the last of
-        // two voters, which would wait for the vote of the one that it has removed.
-        if (Raft.Conf.Voters.Count == 2 && ready.Committed.Any(static entry => entry.Kind == EntryKind.ConfChange))
+        if (savesCommit)
         {
             await WriteAsync(ready with { HardState = Raft.Hard });
+            Links.Send(ready.Messages);
             ready = ready with { MustSync = false };
         }
 
@@ -358,6 +359,14 @@ internal sealed class NodeLoop
         Reads.Confirmed(ready.Reads);
         Raft.Advance(unapplied: ready.Committed.Count - applied);
     }
+
+    /// <remarks>
+    /// A new commit index alone is not worth a write: it is learned again after a restart. But not by the last of two
+    /// voters, which would wait for the vote of the one that it has removed.
+    /// </remarks>
+    private bool MustSaveCommit(Ready ready) => Raft.Conf.Voters.Count == 2 && (Raft.Role == RaftRole.Leader
+        ? Raft.HasUnappliedChange
+        : ready.Committed.Any(static entry => entry.Kind == EntryKind.ConfChange));
 
     /// <returns>The number of entries that were applied. The others wait for a snapshot to free memory.</returns>
     private int Apply(IReadOnlyList<Entry> committed)
