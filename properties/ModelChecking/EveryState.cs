@@ -3,6 +3,7 @@ using Vigil.Sim.ModelChecker;
 using Vigil.Sim.Suites;
 using Vigil.Sim.Sweeps;
 using Vigil.Sim.Testing;
+using Vigil.Tests.Summary;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -54,6 +55,7 @@ public sealed class EveryState(ITestOutputHelper output)
 
         Assert.True(result.IsComplete);
         Assert.NotEqual(0, result.Audit.Steps);
+        output.WriteLine(PassSummary.Visited(result.States));
         return result;
     }
 }

@@ -19,8 +19,9 @@ internal sealed record Case(Workload Workload, Strategy Strategy, ulong Seed, in
     /// <summary>Seeds of schedules, evenly from 0 to 2^31 - 1.</summary>
     public static Gen<ulong> Seeds { get; } = Gen.Choose(0, int.MaxValue).Select(static seed => (ulong)seed);
 
-    /// <summary>Any of Coyote's strategies.</summary>
-    public static Gen<Strategy> Coyote { get; } = Gen.Elements(Searches.OfCoyote.ToArray());
+    /// <summary>Coyote's strategies, except Q-learning: a case has too few schedules to learn from.</summary>
+    public static Gen<Strategy> Coyote { get; } =
+        Gen.Elements(Searches.OfCoyote.Except([Strategy.CoyoteQLearning]).ToArray());
 
     /// <summary>The strategies of Vigil's own scheduler that need no long search to learn from.</summary>
     public static Gen<Strategy> Vigil { get; } =
@@ -42,7 +43,7 @@ internal sealed record Case(Workload Workload, Strategy Strategy, ulong Seed, in
             from test in simpler
             where test.Workload.Size < larger.Workload.Size
             select test with { Seed = test.Seed + (ulong)test.Schedules };
-        return simpler.Concat(reseeded).TakeWhile(static _ => !PropertyRun.Current.HasRunaway);
+        return simpler.Concat(reseeded).TakeWhile(static _ => PropertyRun.Current.Shrinks);
     }
 
     /// <summary>Simulates the workload under each schedule.</summary>
@@ -56,11 +57,10 @@ internal sealed record Case(Workload Workload, Strategy Strategy, ulong Seed, in
         var result = new SuiteSearch(setup, loop) { CheckEvery = 0 }.RunWhile((run, _) =>
         {
             runs.Add(run);
-            property.Interleavings.Add(run.Hash);
             property.HasRunaway |= run.IsRunaway;
             return !run.IsRunaway;
         });
-        property.Operations += result.Coyote?.Operations ?? 0;
+        property.CountCase(runs.ConvertAll(static run => run.Hash), isOfCoyote: result.Coyote is not null);
         return new Executions(this, runs);
     }
 

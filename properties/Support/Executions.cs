@@ -53,17 +53,19 @@ internal sealed class Executions(Case test, IReadOnlyList<SuiteRun> runs)
         var failure = found.Run.IsRunaway ? found.Run : setup.Run(new SiteChooser(found.Run.Choices));
         var failures = new SuiteFailures(Repository.Simulator, Save, Announce: static _ => { })
         {
-            Shrinker = FailureShrinker.Within(ShrinkExecutions) with { KeepsInput = true },
+            Shrinker = property.Shrinks ? FailureShrinker.Within(ShrinkExecutions) with { KeepsInput = true } : null,
         };
-        var saved = failures.Report(failure, property.Seed, $"{test.Strategy}", bySeed: null);
+        var saved = failures.Report(failure, property.Seed, $"{test.Strategy}", property.PrintedSeed);
         var replay = FailureText.CommandFor($"{saved.Path}", Repository.Simulator);
-        return Head(FailureText.Violations(saved.Run), property.Seed, $"{test.Strategy}")
+        var shrunk = $"from {property.FirstFailure?.Size} steps to {test.Workload.Size}";
+        return Head(FailureText.Violations(saved.Run), property.PrintedSeed.Text)
+            + Section("strategy", $"{test.Strategy}")
             + Section("input", failure.IsRunaway ? $"{test}" : "")
-            + Section("shrunk", $"from {property.FirstFailure?.Size} steps to {test.Workload.Size}")
+            + Section("shrunk", property.Shrinks ? shrunk : "")
             + FailureText.Details(saved.Run, saved.Schedule)
             + (failure.IsRunaway ? "" : FailurePipeline.Describe("Writing the page", SavePage))
             + Section("replay", replay)
-            + BySeed(property.Command)
+            + BySeed(property.PrintedSeed.Command)
             + saved.Notes;
 
         string SavePage()

@@ -16,6 +16,10 @@ internal static class LawAsserts
     /// <summary>Saves failures in the repository's folder <c>failures</c>.</summary>
     public static SuiteFailures Failures { get; } = new(Repository.Simulator, Save, Console.Error.Write);
 
+    /// <summary>The seed of the running test, for a failure that <c>replay</c> can't find in a suite.</summary>
+    private static FailureSeed SeedOfTest =>
+        Budget.SeedOf(RunningTestAttribute.Name, Budget.MovedSeed ?? 1, mutant: "").For(Repository.Simulator);
+
     /// <summary>Fails if a law is violated in a search.</summary>
     /// <param name="setup">What to run.</param>
     /// <param name="executions">The number of executions, unless the environment sets another number.</param>
@@ -72,9 +76,9 @@ internal static class LawAsserts
                 Check(search, onRun: null);
             }
 
-            var command = hasEnded ? null : search.CommandFor(Repository.Simulator, failure.Seed);
+            var seed = hasEnded ? SeedOfTest : search.SeedFor(Repository.Simulator, failure.Seed);
             var where = FailureSections.Section("suite", $"{suite} {scope}");
-            Fail($"{failure}{where}{FailureSections.BySeed(command)}", failure.Hash);
+            Fail($"{failure with { SeedText = seed.Text }}{where}{FailureSections.BySeed(seed.Command)}", failure.Hash);
         }
 
         return result;
@@ -97,7 +101,9 @@ internal static class LawAsserts
         var result = search.Run(onRun);
         if (result.Failure is { } failure)
         {
-            Fail(search.Report(failure, result.Seed, Failures).Report, failure.Hash);
+            var failures = ShrinkQuota.Take() ? Failures : Failures with { Shrinker = null };
+            var seed = search.SeedFor(failures.Program, result.Seed) is { Text.Length: > 0 } own ? own : SeedOfTest;
+            Fail(failures.Report(failure, result.Seed, $"{search.Loop.Strategy}", seed).Report, failure.Hash);
         }
 
         return result.Executions;

@@ -1,4 +1,6 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
+using Vigil.Seams.Hosting;
 using Vigil.Sim.Engine;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Sweeps;
@@ -34,7 +36,8 @@ internal static class SearchOptions
 
     public static readonly Option<string> Seed = new("--seed")
     {
-        Description = "The first seed, in hexadecimal or decimal, such as 0x2a or 42.",
+        Description = "The first seed, in hexadecimal or decimal, such as 0x2a or 42. With fresh, the command "
+            + "chooses a random seed and prints it.",
         DefaultValueFactory = static _ => "1",
     };
 
@@ -68,6 +71,14 @@ internal static class SearchOptions
         HelpName = "count",
     };
 
+    /// <summary>The random seed of this process. It is printed at once, so that a stopped run has it too.</summary>
+    private static readonly Lazy<ulong> FreshSeed = new(static () =>
+    {
+        var seed = (ulong)new OsEntropy().Next("seed", int.MaxValue);
+        Console.Error.WriteLine($"The fresh seed is {Seeds.Format(seed)}.");
+        return seed;
+    });
+
     /// <summary>
     /// Creates the workers that run the executions; null, after an error message, for an invalid number.
     /// </summary>
@@ -84,17 +95,31 @@ internal static class SearchOptions
     }
 
     /// <summary>Reads the first seed; null, after an error message, when it is invalid.</summary>
-    public static ulong? ReadSeed(ParseResult parsed) => ReadSeed(parsed, Seed);
+    public static ulong? ReadSeed(ParseResult parsed) => ReadSeed(Seed, parsed.GetValue(Seed) ?? "");
 
-    /// <summary>Reads the seed of an option; null, after an error message, when it is invalid.</summary>
-    public static ulong? ReadSeed(ParseResult parsed, Option<string> option)
+    /// <summary>Parses the seed of an audit, which has 31 bits.</summary>
+    public static int ParseAuditSeed(ArgumentResult result)
     {
-        if (Seeds.TryParse(parsed.GetValue(option) ?? "", out var seed))
+        if (TryReadSeed(result.Tokens[0].Value, out var seed) && seed <= int.MaxValue)
+        {
+            return (int)seed;
+        }
+
+        result.AddError($"--seed must be a number from 0 to {int.MaxValue}, or {Seeds.Fresh}.");
+        return 0;
+    }
+
+    /// <summary>Reads the number in an option; null, after an error message, when it is invalid.</summary>
+    public static ulong? ReadSeed(Option option, string text)
+    {
+        if (TryReadSeed(text, out var seed))
         {
             return seed;
         }
 
-        ReportError($"{option.Name}: '{parsed.GetValue(option)}' is not a seed; seeds look like 0x2a or 42.");
+        ReportError(Seeds.TryParse(QualifiedSeed.Parse(text).Number, out _)
+            ? $"{option.Name}: '{text}' is the seed of a failure. Pass it to `replay --seed`, or give only a number."
+            : $"{option.Name}: '{text}' is not a seed; seeds look like 0x2a or 42.");
         return null;
     }
 
@@ -134,4 +159,7 @@ internal static class SearchOptions
         Console.Error.WriteLine(what);
         return ExitCodes.Unusable;
     }
+
+    private static bool TryReadSeed(string text, out ulong seed) =>
+        Seeds.TryParse(text == Seeds.Fresh ? Seeds.Format(FreshSeed.Value) : text, out seed);
 }

@@ -40,6 +40,9 @@ internal sealed record TestSearch(ScheduleOptions Options)
     /// <summary>Whether a test that can't be searched runs once, because its caller doesn't run it.</summary>
     public bool RunsUnsearched { get; init; }
 
+    /// <summary>Whether its failures count against the <see cref="ShrinkQuota"/> of the test run.</summary>
+    private bool HasShrinkQuota { get; init; }
+
     /// <summary>
     /// Searches a method that has the attribute <c>[Simulated]</c> of any framework: a test, or each row of a theory.
     /// It is searched once, however often it is asked for.
@@ -67,6 +70,7 @@ internal sealed record TestSearch(ScheduleOptions Options)
         {
             Settings = search.Settings with { TreeNode = treeNode },
             RunsUnsearched = runsUnsearched,
+            HasShrinkQuota = true,
         };
         return Marked.GetOrAdd((type, method), new Lazy<Task<TestOutcome>>(() => search.RunAsync(type, method, stop)))
             .Value;
@@ -151,17 +155,25 @@ internal sealed record TestSearch(ScheduleOptions Options)
 
         var options = Options with { Seed = Settings.ReadSeed() ?? Options.Seed };
         options = Settings.ReadExecutions() is { } count ? options with { Executions = count, Time = null } : options;
+        var shrinks = !HasShrinkQuota || ShrinkQuota.HasRoom;
+        options = shrinks ? options : options with { ShrinkTime = TimeSpan.Zero };
         var result = await tests.SearchAsync(name, options, SaveUnshrunk, stop);
         result = RunsUnsearched ? await tests.RunUnsearchedAsync(result, stop) : result;
         var remarks = string.Concat((result with { Advice = [] }).Remarks.Select(static remark => $"\n{remark}"));
         if (result.Failure is { Found: var found } failure)
         {
+            if (HasShrinkQuota)
+            {
+                ShrinkQuota.Take();
+            }
+
             var schedule = SimulationSchedule.Read(failure.Schedule) with { Test = label };
             var text = failure.Tell(
                 FailurePipeline.Describe("Writing the page", () => Settings.SavePage(schedule, found.Page)),
                 FailurePipeline.Describe("Saving", () => Settings.Save(schedule)),
                 PasteSeed(result.Seeds));
             Settings.DeleteUnshrunk(label);
+            text += shrinks ? "" : ShrinkQuota.Note;
             throw new ControlledTestFailedException(text + remarks, found.StackTrace);
         }
 

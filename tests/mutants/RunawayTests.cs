@@ -51,7 +51,7 @@ public sealed class RunawayTests
     {
         using var folder = new TemporaryFolder();
         var report = Run(folder, $"run --suite Store --workers 1 --mutant {Allocating}", heapLimit: "0x6000000");
-        Assert.Matches("BROKEN .* It holds more than 24 MiB of memory.*\nseed +0x19\nby seed ", report);
+        Assert.Matches("BROKEN .* It holds more than 24 MiB of memory.*\nseed +0x.*\nby seed ", report);
     }
 
     private static string Run(TemporaryFolder folder, string line, string heapLimit = HeapLimit)

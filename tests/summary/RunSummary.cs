@@ -1,16 +1,34 @@
+using System.Xml.Linq;
+
 namespace Vigil.Tests.Summary;
 
-/// <summary>Groups the failures of a test run by guarantee, and shows the one to start with.</summary>
+/// <summary>Says what a test run has checked, or groups its failures and shows the one to start with.</summary>
 internal static class RunSummary
 {
     /// <summary>The height of a terminal.</summary>
     public const int MaxLines = 40;
 
+    /// <summary>The beginning of the line with which a test process prints its random seed.</summary>
+    public const string FreshSeed = "The fresh seed";
+
     private const int MaxGroups = 8;
     private const int MaxNameLength = 90;
 
-    /// <summary>Formats the summary; empty if no test has failed.</summary>
-    public static string Write(IReadOnlyList<FailedTest> failures)
+    /// <summary>Formats the summary of the .trx files of a run; empty if there is nothing to say.</summary>
+    public static string Write(IReadOnlyList<XContainer> runs)
+    {
+        var tests = runs.SelectMany(TestResult.Read).ToList();
+        if (tests.FindAll(static test => test.HasFailed) is [_, ..] failed)
+        {
+            return Write(failed.ConvertAll(FailedTest.Of));
+        }
+
+        var seeds = runs.SelectMany(TestResult.ReadConsole)
+            .Where(static line => line.StartsWith(FreshSeed, StringComparison.Ordinal));
+        return string.Join('\n', [PassSummary.Write(tests), .. seeds]).Trim();
+    }
+
+    private static string Write(List<FailedTest> failures)
     {
         // The best start names a guarantee, can be replayed, and has the fewest steps.
         var ranked = failures
@@ -19,11 +37,7 @@ internal static class RunSummary
             .ThenBy(static test => test.Report.Steps ?? int.MaxValue)
             .ThenBy(static test => test.Name, StringComparer.Ordinal)
             .ToList();
-        if (ranked is not [var first, ..])
-        {
-            return "";
-        }
-
+        var first = ranked[0];
         var groups = ranked.GroupBy(static test => test.Report.Guarantee).ToList();
         var omitted = groups.Skip(MaxGroups).Sum(static group => group.Count());
         string[] head =

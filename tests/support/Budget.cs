@@ -3,7 +3,9 @@ using Vigil.Seams.Hosting;
 using Vigil.Sim.Engine;
 using Vigil.Sim.Harness;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Sweeps;
 using Vigil.Sim.Testing;
+using Vigil.Tests.Summary;
 
 namespace Vigil.Tests.Support;
 
@@ -11,8 +13,8 @@ namespace Vigil.Tests.Support;
 internal static class Budget
 {
     /// <summary>The seed that VIGIL_SIM_SEED selects; null if the variable is not set.</summary>
-    public static ulong? MovedSeed { get; } = Environment.GetEnvironmentVariable(TestVariables.Seed) == "fresh"
-        ? (ulong)new OsEntropy().Next("seed", int.MaxValue)
+    public static ulong? MovedSeed { get; } = Environment.GetEnvironmentVariable(TestVariables.Seed) == Seeds.Fresh
+        ? ChooseFreshSeed()
         : ReadNumber(TestVariables.Seed);
 
     /// <summary>The deliberate bug that properties run with; empty for none.</summary>
@@ -54,17 +56,28 @@ internal static class Budget
             ? (int)Math.Clamp((double)usual * executions / 10_000, 1, 1_000_000)
             : usual * (int)Multiplier;
 
-    /// <summary>The variables besides the seed that repeat a run of a property, each as NAME=value.</summary>
+    /// <summary>The variables besides the seed that repeat a run of a test, each as NAME=value.</summary>
     /// <param name="mutant">The deliberate bug that is switched on; empty for none.</param>
     public static string[] VariablesFor(string mutant)
     {
-        string[] variables =
-        [
-            $"{TestVariables.Executions}={ReadNumber(TestVariables.Executions)}",
-            $"{TestVariables.Scale}={ReadNumber(TestVariables.Scale)}",
-            $"{TestVariables.Mutant}={mutant}",
-        ];
-        return [.. variables.Where(static one => !one.EndsWith('='))];
+        string[] names = [TestVariables.Executions, TestVariables.Scale, TestVariables.Strategy, TestVariables.Shard];
+        var variables = names.Select(static name => $"{name}={Environment.GetEnvironmentVariable(name)}");
+        return [.. variables.Append($"{TestVariables.Mutant}={mutant}").Where(static one => !one.EndsWith('='))];
+    }
+
+    /// <summary>Returns the seed with which <c>replay</c> repeats a run of a test.</summary>
+    public static QualifiedSeed SeedOf(string test, ulong seed, string mutant) =>
+        QualifiedSeed.OfTest(test, seed, mutant, VariablesFor(mutant: ""));
+
+    private static ulong ChooseFreshSeed()
+    {
+        var seed = (ulong)new OsEntropy().Next("seed", int.MaxValue);
+        var project = new DirectoryInfo(AppContext.BaseDirectory).Parent?.Name;
+        Console.WriteLine($"{RunSummary.FreshSeed} of {project}: {TestVariables.Seed}={Seeds.Format(seed)}");
+
+        // Load contexts and child processes have their own copy of this class.
+        Environment.SetEnvironmentVariable(TestVariables.Seed, Seeds.Format(seed));
+        return seed;
     }
 
     private static ulong? ReadNumber(string name)

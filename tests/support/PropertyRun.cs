@@ -5,6 +5,7 @@ using Vigil.Sim.FsCheck;
 using Vigil.Sim.Harness;
 using Vigil.Sim.Suites;
 using Vigil.Sim.Sweeps;
+using Vigil.Tests.Summary;
 using Xunit.Sdk;
 
 using PropertyResult = (string Output, string? Failure, object[] FailingInput);
@@ -12,11 +13,17 @@ using PropertyResult = (string Output, string? Failure, object[] FailingInput);
 namespace Vigil.Tests.Support;
 
 /// <summary>Adds this repository's seeded bugs, variables and totals to a <see cref="SeededRun"/>.</summary>
-internal sealed class PropertyRun(SeededRun seeded)
+internal sealed class PropertyRun(SeededRun seeded, Type testClass)
 {
     private static readonly AsyncLocal<PropertyRun?> Running = new();
 
     private static readonly Lazy<BugsLoadContext> WithBugs = new(static () => new(BugsFolder.Get(Clone.OfThisProgram)));
+
+    /// <summary>The executions that the tests of each class have run in this process.</summary>
+    private static readonly HashSet<(Type Class, ulong Hash)> Interleavings = [];
+
+    private CheckedWork _work = new();
+    private bool _isBeyondQuota;
 
     /// <summary>The run of the property that is being checked.</summary>
     public static PropertyRun Current =>
@@ -49,14 +56,11 @@ internal sealed class PropertyRun(SeededRun seeded)
     /// <summary>Whether the watchdog has abandoned an execution. Each takes as long, so shrinking ends.</summary>
     public bool HasRunaway { get; set; }
 
-    /// <summary>The command that repeats this run, in any shell and folder.</summary>
-    public string Command => seeded.Command;
+    /// <summary>Whether smaller cases are still tried.</summary>
+    public bool Shrinks => !HasRunaway && !_isBeyondQuota;
 
-    /// <summary>The hash of each execution of the simulation so far.</summary>
-    public HashSet<ulong> Interleavings { get; } = [];
-
-    /// <summary>The number of operations that Coyote has controlled so far.</summary>
-    public long Operations { get; set; }
+    /// <inheritdoc cref="SeededRun.PrintedSeed"/>
+    public FailureSeed PrintedSeed => seeded.PrintedSeed;
 
     /// <summary>Runs a method that has a <see cref="SeededPropertyAttribute"/>.</summary>
     /// <param name="property">The method.</param>
@@ -88,9 +92,10 @@ internal sealed class PropertyRun(SeededRun seeded)
         {
             SeedVariable = TestVariables.Seed,
             Variables = Budget.VariablesFor(bug),
+            FormatSeed = number => $"{Budget.SeedOf($"{type.FullName}.{property.Name}", number, bug)}",
             Limits = stepTime is { } time ? new(time) : null,
         };
-        var run = new PropertyRun(seeded) { Bug = bug, ExpectedCheck = expectedCheck };
+        var run = new PropertyRun(seeded, type) { Bug = bug, ExpectedCheck = expectedCheck };
         Running.Value = run;
         using var switchedOn = DeliberateBugs.Activate(bug, SuiteCatalog.Server).SwitchOn();
         var (output, failure) = await seeded.RunAsync(arguments, log ?? new TestOutputHelper());
@@ -101,7 +106,25 @@ internal sealed class PropertyRun(SeededRun seeded)
             failure = FailureSections.Section("BROKEN", message) + failure;
         }
 
-        return (output + run.DescribeTotals(), failure, seeded.FailingInput);
+        if (run._isBeyondQuota && failure?.Contains(ShrinkQuota.Note, StringComparison.Ordinal) == false)
+        {
+            failure += ShrinkQuota.Note;
+        }
+
+        output += failure is null && run._work.Cases > 0 ? $"{run._work}\n" : "";
+        return (output, failure, seeded.FailingInput);
+    }
+
+    /// <summary>Counts a case that was simulated.</summary>
+    /// <param name="hashes">The hash of each of its executions.</param>
+    /// <param name="isOfCoyote">Whether Coyote scheduled them.</param>
+    public void CountCase(IReadOnlyList<ulong> hashes, bool isOfCoyote)
+    {
+        lock (Interleavings)
+        {
+            var distinct = hashes.Count(hash => Interleavings.Add((testClass, hash)));
+            _work += new CheckedWork(Cases: 1, hashes.Count, distinct, isOfCoyote ? hashes.Count : 0);
+        }
     }
 
     /// <summary>Notes a case that has failed. The first one is printed at once, unless the test expects it.</summary>
@@ -113,6 +136,7 @@ internal sealed class PropertyRun(SeededRun seeded)
         if (FirstFailure is null && ExpectedCheck is null)
         {
             seeded.Announce(message);
+            _isBeyondQuota = !ShrinkQuota.Take();
         }
 
         FirstFailure ??= (check, size, message);
@@ -127,9 +151,10 @@ internal sealed class PropertyRun(SeededRun seeded)
     public string? Guard(string check, int size, Func<string?> run) => seeded.RunCase(() =>
     {
         string? failure = null;
+        _work += new CheckedWork(Cases: 1, Executions: 1);
         try
         {
-            Watchdog.Guard(() => failure = HasRunaway ? null : run());
+            Watchdog.Guard(() => failure = Shrinks ? run() : null);
         }
         catch (RunawayException runaway)
         {
@@ -148,8 +173,4 @@ internal sealed class PropertyRun(SeededRun seeded)
     private static MethodInfo Reloaded(Type type, string method) =>
         WithBugs.Value.LoadFromAssemblyName(type.Assembly.GetName()).GetType(type.FullName ?? "")?.GetMethod(method)
             ?? throw new MissingMethodException(type.FullName, method);
-
-    private string DescribeTotals() => FirstFailure is not null || Interleavings.Count == 0 ? ""
-        : $"{Interleavings.Count:n0} different interleavings"
-            + (Operations > 0 ? $", in which Coyote controlled {Operations:n0} operations.\n" : ".\n");
 }

@@ -54,11 +54,17 @@ internal sealed class SeededRun
     /// <summary>Gets additional variables that the printed commands set, each as NAME=value.</summary>
     public IReadOnlyList<string> Variables { get; init; } = [];
 
+    /// <summary>Gets a function that formats the seed for a report.</summary>
+    public Func<ulong, string> FormatSeed { get; init; } = Seeds.Format;
+
+    /// <summary>Gets the seed as a report prints it, with the command that repeats this run.</summary>
+    public FailureSeed PrintedSeed => new(FormatSeed(Seed), Command);
+
     /// <summary>Gets the limits of all executions; null to leave them to each search.</summary>
     public ExecutionLimits? Limits { get; init; }
 
     /// <summary>Gets the command that repeats this run in any shell and folder.</summary>
-    public string Command => TestSettings.Paste(
+    private string Command => TestSettings.Paste(
         AppContext.BaseDirectory, Name, treeNode: null, [$"{SeedVariable}=0x{Seed:x}", .. OtherVariables]);
 
     private string[] OtherVariables =>
@@ -87,7 +93,7 @@ internal sealed class SeededRun
     public async Task<(string Output, string? Failure)> RunAsync(object[] constructorArguments, TestOutputHelper log)
     {
         Running.Value = this;
-        Watchdog.ReproduceWith(_ => Command);
+        Watchdog.ReproduceWith(_ => PrintedSeed);
         var config = ReadConfig(log);
         var instance = _property.IsStatic ? null : Activator.CreateInstance(_class, constructorArguments);
         using var disposable = instance as IDisposable;
@@ -114,7 +120,8 @@ internal sealed class SeededRun
     public string? RunCase(Func<string?> run) => _search.Cases.Run(run);
 
     /// <summary>Prints the first failure of the property, before FsCheck shrinks it.</summary>
-    public void Announce(string failure) => Console.Error.Write(Found($"{Name}: {failure}", Seed) + BySeed(Command));
+    public void Announce(string failure) =>
+        Console.Error.Write(Found($"{Name}: {failure}", FormatSeed(Seed)) + BySeed(Command));
 
     /// <summary>Combines the attributes of the method, its classes and its assembly, as FsCheck does.</summary>
     private Config ReadConfig(TestOutputHelper log)
@@ -272,7 +279,8 @@ internal sealed class SeededRun
     private string SaveAndReport(SimulationFailure failure, PropertyInput input)
     {
         var schedule = failure.Schedule with { Test = Name, Seed = Seed, Input = input };
-        return _settings.Save(failure with { Seed = Seed, Schedule = schedule }, Command, OtherVariables).ToString();
+        failure = failure with { Seed = Seed, SeedText = FormatSeed(Seed), Schedule = schedule };
+        return _settings.Save(failure, Command, OtherVariables).ToString();
     }
 
     private static string DescribeCause(TestData data, Exception exception)
@@ -285,5 +293,5 @@ internal sealed class SeededRun
     }
 
     private string Report(string problem, string details = "") =>
-        $"{Section("BROKEN", problem)}\n{Section("seed", $"0x{Seed:x}")}{details}{BySeed(Command)}";
+        $"{Section("BROKEN", problem)}\n{Section("seed", FormatSeed(Seed))}{details}{BySeed(Command)}";
 }

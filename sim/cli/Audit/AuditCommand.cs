@@ -27,6 +27,7 @@ internal static class AuditCommand
     {
         Description = "The seed for generating the scripts. It does not determine their outcome, because real servers "
             + "are not deterministic.",
+        CustomParser = SearchOptions.ParseAuditSeed,
         DefaultValueFactory = static _ => 1,
     };
 

@@ -30,6 +30,7 @@ internal static class AuditDiffCommand
     private static readonly Option<int> Seed = new("--seed")
     {
         Description = "The seed for generating random scripts.",
+        CustomParser = SearchOptions.ParseAuditSeed,
         DefaultValueFactory = static _ => 1,
     };
 

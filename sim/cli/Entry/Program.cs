@@ -8,6 +8,7 @@ if (OperatingSystem.IsWindows())
     args = Wildcards.Expand(args);
 }
 
+args = SeedWords.Expand(args);
 if (BuildWithBugs.IsNeededFor(args))
 {
     return BuildWithBugs.Run(args);

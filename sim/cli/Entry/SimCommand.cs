@@ -28,6 +28,7 @@ internal static class SimCommand
             return ExitCodes.Unusable;
         }
 
+        Watchdog.ReproduceWith(static _ => FailureSeed.None);
         try
         {
             // The library's own handler would only cancel a token, which most actions never look at.
@@ -46,7 +47,7 @@ internal static class SimCommand
         }
         catch (RunawayException runaway)
         {
-            Console.Write(FailureSections.Abandoned(runaway));
+            Console.Write(FailureSections.Abandoned(runaway, FailureSeed.None));
             return ExitCodes.Hung;
         }
         catch (Exception failure)

@@ -1,7 +1,7 @@
 using Vigil.Sim.Control;
 using Vigil.Sim.Engine;
 using Vigil.Sim.RaceFinder;
-using Vigil.Sim.Sweeps;
+using Vigil.Sim.Strategies;
 
 namespace Vigil.Sim.Cli;
 
@@ -13,7 +13,9 @@ internal sealed record TestSeeds(ControlledTests Tests, ScheduleOptions Options)
     /// <summary>The command for some executions of a test; null for none, as in an exhaustive search.</summary>
     public string? CommandFor(string test, SeedRange? seeds) => seeds is null ? null
         : $"{ThisProgram.Anywhere} replay {Shell.Quote(Tests.AssemblyPath)} "
-            + $"--filter {Shell.Quote(WordFor(test))} {SeedCommand.WordsFor(seeds.Last, seeds.First, Options.Strategy)}"
+            + $"--filter {Shell.Quote(WordFor(test))} --seed {Seeds.Format(seeds.Last)}"
+            + (seeds.First == seeds.Last ? "" : $" --from {Seeds.Format(seeds.First)}")
+            + (Options.Strategy == Strategy.Random ? "" : $" --strategy {Options.Strategy}")
             + (Tests.Settings is { } settings ? $" --settings {Shell.Quote(settings)}" : "")
             + (Options.Escalates ? "" : " --no-escalation")
             + (Options.SwitchesAtLocks ? " --locks" : "")

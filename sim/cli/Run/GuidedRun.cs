@@ -61,7 +61,8 @@ internal static class GuidedRun
             var again = $"{ThisProgram.Anywhere} run --guided --seed 0x{loop.Seed:x} -n {executions}"
                 + (name.Length > 0 ? $" --mutant {name}" : "")
                 + string.Concat(files.Select(static file => $" --corpus {Shell.Quote(Path.GetFullPath(file))}"));
-            var exitCode = FailureFiles.Print(executions, failures => failures.Report(failure, loop.Seed, Name, again));
+            var exitCode = FailureFiles.Print(
+                executions, failures => failures.Report(failure, loop.Seed, Name, new FailureSeed(Text: "", again)));
             Console.Write(FailureSections.Section("input", $"{input}"));
             return exitCode;
         }

@@ -28,7 +28,8 @@ internal static class HangReport
         }
 
         var exitCode = ExitCodes.Held;
-        Watchdog.ReproduceWith(seed => seed is { } known ? search?.CommandFor(ThisProgram.Anywhere, known) : null);
+        Watchdog.ReproduceWith(seed =>
+            seed is { } known && search is not null ? search.SeedFor(ThisProgram.Anywhere, known) : FailureSeed.None);
         Watchdog.Within(new(TimeSpan.FromSeconds(seconds)), () => exitCode = run());
         return exitCode;
     }

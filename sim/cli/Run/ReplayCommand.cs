@@ -20,8 +20,8 @@ internal static class ReplayCommand
 
     private static readonly Option<string> Seed = new("--seed")
     {
-        Description = "The seed of the execution to replay, such as 0x2a. Use the same build and the same options as "
-            + "in the original search.",
+        Description = "The seed as the report prints it, such as 0x2a:suite=Server. Use the same build. A plain number "
+            + "also needs the options of the original search.",
     };
 
     private static readonly Option<string> From = new("--from")
@@ -48,6 +48,9 @@ internal static class ReplayCommand
         Description = "With --debug, for Vigil's own simulation: break at this step of the trace instead.",
         HelpName = "number",
     };
+
+    /// <summary>The options that a <see cref="QualifiedSeed"/> can contain.</summary>
+    public static Option[] Qualifiers => [From, RunCommand.By, .. SetupOptions.All];
 
     public static Command Create()
     {
@@ -127,10 +130,16 @@ internal static class ReplayCommand
 
     private static async Task<int> RunSeedAsync(ParseResult parsed, CancellationToken stop)
     {
-        if (SearchOptions.ReadSeed(parsed, Seed) is not { } seed
-            || SearchOptions.ReadSeed(parsed, parsed.GetResult(From) is null ? Seed : From) is not { } first)
+        var given = QualifiedSeed.Parse(parsed.GetValue(Seed) ?? "");
+        if (SearchOptions.ReadSeed(Seed, given.Number) is not { } seed
+            || SearchOptions.ReadSeed(From, parsed.GetValue(From) ?? given.Number) is not { } first)
         {
             return ExitCodes.Unusable;
+        }
+
+        if (given.Qualifiers.Count > 0)
+        {
+            return RunTest(parsed, given, seed);
         }
 
         var earlier = unchecked(seed - first);
@@ -154,6 +163,20 @@ internal static class ReplayCommand
         return HangReport.Watch(parsed, () => RunLast(search), search);
     }
 
+    private static int RunTest(ParseResult parsed, QualifiedSeed given, ulong seed)
+    {
+        var unused = Qualifiers.Except([SearchOptions.Mutant])
+            .FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false })?.Name;
+        if ((parsed.GetValue(PathArgument) ?? unused) is { } word)
+        {
+            return SearchOptions.ReportError($"{word} has no effect on the seed {given}. Omit it.");
+        }
+
+        return SetupOptions.ReadMutant(parsed) is { } mutant
+            ? TestSeedReplay.Run(given, seed, mutant)
+            : ExitCodes.Unusable;
+    }
+
     /// <summary>Only the last execution counts, because a shard of a sweep continues after failures.</summary>
     private static int RunLast(SuiteSearch search)
     {
@@ -168,7 +191,9 @@ internal static class ReplayCommand
         }
 
         Console.WriteLine(
-            $"All properties passed in the execution of seed 0x{result.Seed:x} ({search.Loop.Strategy}).");
+            $"All properties passed in one execution of Vigil's suite {search.Setup.Suite} ({search.Loop.Strategy}).");
+        Console.Write(FailureSections.Section("seed", search.SeedFor(ThisProgram.Anywhere, result.Seed).Text));
+        Console.WriteLine("If your report has another seed, pass all of it, or run the report's `by seed` command.");
         return ExitCodes.Held;
     }
 

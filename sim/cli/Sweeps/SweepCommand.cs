@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Sweeps;
 
@@ -67,6 +68,12 @@ internal static class SweepCommand
                 $"--shard: '{parsed.GetValue(ShardOption)}' is not a shard; shards of 4 are 1/4, 2/4, 3/4 and 4/4.");
         }
 
+        if (shard.Count > 1 && parsed.GetValue(SearchOptions.Seed) == Seeds.Fresh)
+        {
+            return SearchOptions.ReportError(
+                "--seed: all shards of a sweep need the same seed, so it can't be fresh. Give each the same number.");
+        }
+
         if (SearchOptions.ReadSeed(parsed) is not { } seed
             || SearchOptions.ReadMutant(parsed) is not { } mutant
             || SearchOptions.ReadMembers(parsed) is not { } members)
@@ -86,6 +93,7 @@ internal static class SweepCommand
         {
             Members = members,
         };
+        Watchdog.ReproduceWith(one => one is { } known ? plan.SeedFor(ThisProgram.Anywhere, known) : FailureSeed.None);
         var limits = new SweepLimits(
             seconds > 0 ? TimeSpan.FromSeconds(seconds) : null, TimeSpan.FromSeconds(checkpoint));
         var folder = parsed.GetRequiredValue(Out);

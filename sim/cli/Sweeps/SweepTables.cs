@@ -84,10 +84,11 @@ internal static class SweepTables
                 CultureInfo.InvariantCulture, $"BROKEN  {name}: {guarantee} {times:n0} times{which}"));
             foreach (var failure in kept)
             {
-                Console.WriteLine($"        seed 0x{failure.Seed:x}: {failure.Message}");
+                var seed = plan.SeedFor(ThisProgram.Anywhere, failure.Seed);
+                Console.WriteLine($"        seed {seed.Text}\n          {failure.Message}");
                 var path = Path.GetFullPath(Path.Combine(folder, failure.Schedule));
                 Console.WriteLine("          " + FailureText.CommandFor(path, ThisProgram.Anywhere));
-                Console.WriteLine("          " + plan.CommandFor(ThisProgram.Anywhere, failure.Seed));
+                Console.WriteLine("          " + seed.Command);
                 Console.WriteLine("          " + FailureText.PageCommandFor(path, ThisProgram.Anywhere));
             }
         }

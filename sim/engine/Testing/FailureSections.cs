@@ -17,19 +17,19 @@ internal static class FailureSections
         : $"{heading.PadRight(Indent.Length)}{text.TrimEnd().ReplaceLineEndings($"\n{Indent}")}\n";
 
     /// <summary>What broke, and the seed that found it.</summary>
-    public static string Head(IEnumerable<string> broken, ulong seed, string strategy) =>
-        string.Concat(broken.Select(static one => Section("BROKEN", one)))
-        + "\n" + Section("seed", $"0x{seed:x} ({strategy})");
+    public static string Head(IEnumerable<string> broken, string seed) =>
+        string.Concat(broken.Select(static one => Section("BROKEN", one))) + "\n" + Section("seed", seed);
 
     /// <summary>The command that brings a failure back from its seed; empty if there is none.</summary>
     public static string BySeed(string? command) => Section("by seed", command ?? "");
 
     /// <summary>What is told of a failure before any other step, since that may take long or be stopped.</summary>
-    public static string Found(string broken, ulong seed) => Section("found", $"{broken}\nseed 0x{seed:x}");
+    public static string Found(string broken, string seed) =>
+        Section("found", seed.Length > 0 ? $"{broken}\nseed {seed}" : broken);
 
     /// <summary>Describes a runaway execution whose schedule is not saved.</summary>
-    public static string Abandoned(RunawayException runaway) =>
-        Section("BROKEN", runaway.Message) + Section("seed", runaway.Seed is { } seed ? $"0x{seed:x}" : "");
+    public static string Abandoned(RunawayException runaway, FailureSeed seed) =>
+        Section("BROKEN", runaway.Message) + Section("seed", seed.Text) + BySeed(seed.Command);
 
     /// <summary>The numbered lines of a trace, followed by an empty line.</summary>
     /// <param name="lines">The lines. Those that show the failure are marked, and never left out.</param>

@@ -69,7 +69,7 @@ public sealed record SimulationFailure : IFailure<SimulationFailure>
         // The heading has the whole message.
         var lines = Lines.Select((line, index) =>
             index == Lines.Count - 1 ? ($"{line}".Split('\n')[0].TrimEnd(), true) : ($"{line}", line.IsOfSearch));
-        return Head([Message], Seed, Schedule.Strategy)
+        return Head([Message], SeedText ?? $"{Seeds.Format(Seed)} ({Schedule.Strategy})")
             + Section("input", Schedule.Input?.Text ?? "")
             + Section("unstable", IsDeterministic ? "" : Unstable)
             + Section("note", UnsimulatedCalls is [] ? "" : DescribeUnsimulatedCalls())
@@ -86,6 +86,9 @@ public sealed record SimulationFailure : IFailure<SimulationFailure>
 
     /// <summary>The sections about the steps of the <see cref="FailurePipeline"/> that failed.</summary>
     internal string Notes { get; init; } = "";
+
+    /// <summary>The seed as the report prints it; null for its number and its strategy.</summary>
+    internal string? SeedText { get; init; }
 
     /// <summary>The calls in the test's code that the fast mode doesn't simulate, and that may be the cause.</summary>
     internal IReadOnlyList<UnsimulatedCall> UnsimulatedCalls { get; init; } = [];

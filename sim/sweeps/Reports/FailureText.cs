@@ -19,16 +19,17 @@ internal static class FailureText
     /// <param name="from">The <see cref="SuiteRun.Steps"/> before shrinking.</param>
     /// <param name="path">The path of the schedule file; null when it could not be written.</param>
     /// <param name="program">The command that runs the simulator.</param>
-    /// <param name="bySeed">The command that reproduces it from its seed; null if no seed determines it.</param>
+    /// <param name="seed">What brings it back without the file; null for nothing.</param>
     public static string Write(
-        SuiteRun run, Schedule schedule, int from, string? path, string program = Program, string? bySeed = null)
+        SuiteRun run, Schedule schedule, int from, string? path, string program = Program, FailureSeed? seed = null)
     {
         var shrunk = from > run.Steps ? $"from {from} steps to {run.Steps}, {schedule.Choices.Count} choices" : "";
-        return Head(Violations(run), schedule.Seed, schedule.Strategy)
+        return Head(Violations(run), seed?.Text ?? "")
+            + Section("strategy", seed is { Text.Length: > 0 } ? "" : schedule.Strategy)
             + Section("shrunk", shrunk)
             + Details(run, schedule)
             + (path is null ? "the schedule file could not be written\n" : Commands(path, program))
-            + BySeed(bySeed);
+            + BySeed(seed?.Command);
     }
 
     /// <summary>Describes the first violations of an execution, starting with its failure.</summary>

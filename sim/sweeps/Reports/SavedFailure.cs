@@ -15,14 +15,14 @@ internal sealed record SavedFailure(SuiteRun Run, Schedule Schedule, string Prog
     /// <summary>The <see cref="SuiteRun.Steps"/> before shrinking.</summary>
     public int StepsBefore { get; init; }
 
-    /// <summary>The command that reproduces the failure from its seed; null if there is none.</summary>
-    public string? BySeed { get; init; }
+    /// <summary>What brings the failure back without its file.</summary>
+    public FailureSeed Seed { get; init; } = FailureSeed.None;
 
     /// <summary>The sections about the steps of the <see cref="FailurePipeline"/> that failed.</summary>
     public string Notes { get; init; } = "";
 
     /// <summary>Replays the schedule for its trace, and formats the report.</summary>
-    public string Report => FailureText.Write(Run, Schedule, StepsBefore, Path, Program, BySeed) + Notes;
+    public string Report => FailureText.Write(Run, Schedule, StepsBefore, Path, Program, Seed) + Notes;
 
     /// <inheritdoc/>
     public SavedFailure WithNote(string section) => this with { Notes = Notes + section };

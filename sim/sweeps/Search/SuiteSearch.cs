@@ -66,14 +66,14 @@ internal sealed record SuiteSearch(Setup Setup, SearchLoop Loop)
         return new SearchResult(executions, elapsed, failure, lastSeed, coyote?.Report);
     }
 
-    /// <summary>The command that reproduces the execution of a seed; null if no options select this setup.</summary>
-    public string? CommandFor(string program, ulong seed) => Setup is { Limits: null, Workload: null }
-        ? SeedCommand.For(program, Setup, Loop.Strategy, seed, Loop.Seed)
-        : null;
+    /// <summary>The seed of an execution and its command; none if no options select this setup.</summary>
+    public FailureSeed SeedFor(string program, ulong seed) => Setup is { Limits: null, Workload: null }
+        ? QualifiedSeed.Of(Setup, Loop.Strategy, seed, Loop.Seed).For(program)
+        : FailureSeed.None;
 
     /// <summary>Saves, shrinks and describes the failure of this search.</summary>
     public SavedFailure Report(SuiteRun failure, ulong seed, SuiteFailures failures) =>
-        failures.Report(failure, seed, $"{Loop.Strategy}", CommandFor(failures.Program, seed));
+        failures.Report(failure, seed, $"{Loop.Strategy}", SeedFor(failures.Program, seed));
 
     private SuiteRun Execute(IChooser chooser, ulong seed, int index)
     {

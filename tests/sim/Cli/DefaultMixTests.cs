@@ -60,15 +60,15 @@ public sealed class DefaultMixTests
     [Fact]
     public void The_seed_command_of_each_part_selects_that_part() => Assert.Equal(
         [
-            "sim replay --seed 0x9 --strategy CoyoteRandom",
-            "sim replay --seed 0x9",
-            "sim replay --seed 0x9 --strategy CoyoteRandom --scope Reconnects",
-            "sim replay --seed 0x9 --scope Reconnects",
-            "sim replay --seed 0x9 --strategy CoyoteRandom --members 3",
-            "sim replay --seed 0x9 --members 3",
+            "sim replay --seed 0x9:suite=Server:strategy=CoyoteRandom",
+            "sim replay --seed 0x9:suite=Server",
+            "sim replay --seed 0x9:suite=Server:scope=Reconnects:strategy=CoyoteRandom",
+            "sim replay --seed 0x9:suite=Server:scope=Reconnects",
+            "sim replay --seed 0x9:suite=Clusters:members=3:strategy=CoyoteRandom",
+            "sim replay --seed 0x9:suite=Clusters:members=3",
         ],
         Split(5000, seed: 1).Where(static part => Searches.IsIndependent(part.Loop.Strategy))
-            .Select(static part => part.CommandFor("sim", seed: 9)));
+            .Select(static part => part.SeedFor("sim", seed: 9).Command));
 
     private static IReadOnlyList<SuiteSearch> Split(int executions, ulong seed) => DefaultMix.Split(new SuiteSearch(
         new Setup(SuiteCatalog.Server), new SearchLoop(Strategy.Random, seed, executions, TimeProvider.System)));

@@ -54,7 +54,7 @@ public sealed class PrintedLineTests : IDisposable
             bySeed = await search.ReadAsync("by seed", tellsOnErrors);
         }
 
-        Assert.Contains(" --from ", bySeed, StringComparison.Ordinal);
+        Assert.Contains(":from=", bySeed, StringComparison.Ordinal);
         using var again = Start(_there, bySeed);
         Assert.Equal(Path.GetFileName(saved), Path.GetFileName(await again.ReadAsync("saved")));
     }

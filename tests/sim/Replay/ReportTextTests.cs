@@ -82,7 +82,7 @@ public sealed class ReportTextTests
     public void An_error_while_saving_keeps_the_violation_and_its_seed()
     {
         var (announced, report, _) = Report(SuiteCatalog.Store with { Test = Fail }, new IOException("It is full."));
-        Assert.Matches("^found +MatchesModel: It differs.\n +seed 0x7\n", announced);
+        Assert.Matches("^found +MatchesModel: It differs.\n +seed 0x7:suite=Store\n", announced);
         Assert.Matches("(?s)^BROKEN .*It differs.*seed +0x7.*\nerror +Saving failed.*It is full", report);
     }
 

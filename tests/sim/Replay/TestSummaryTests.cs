@@ -86,10 +86,47 @@ public sealed class TestSummaryTests
         Summarize(("A", "Failed", string.Join('\n', Enumerable.Range(0, 99).Select(static i => $"line {i}")))));
 
     [Fact]
-    public void A_run_without_failed_tests_has_no_summary() => Assert.Empty(Summarize(("A", "Passed", "")));
+    public void A_run_that_checked_no_main_property_has_no_summary() =>
+        Assert.Empty(Summarize(("Vigil.Properties.Store.Other.Test", "Passed", $"{new CheckedWork(1, 1)}")));
+
+    [Fact]
+    public void A_passing_run_adds_up_each_property_and_the_states() => Assert.Equal(
+        """
+        Property                 Cases  Executions  Distinct interleavings  Under Coyote
+        GapFreeWatches           1,400       3,400                   2,990           88%
+        Other                        5          10                       9            0%
+        The model checker visited all 1,000,020 states of 2 scopes.
+        """,
+        Summarize(
+            ("Vigil.Properties.Other.A", "Passed", $"{new CheckedWork(5, 10, 9)}"),
+            ("Vigil.Properties.GapFreeWatches.A", "Passed", $"Ok.\n{new CheckedWork(1_000, 3_000, 2_990, 3_000)}\n"),
+            ("Vigil.Properties.GapFreeWatches.B", "Passed", $"{new CheckedWork(400, 400)}"),
+            ("Scope(1)", "Passed", PassSummary.Visited(1_000_000)),
+            ("Scope(2)", "Passed", PassSummary.Visited(20))),
+        ignoreLineEndingDifferences: true);
+
+    [Fact]
+    public void A_test_that_reaches_its_time_limit_shows_what_it_waited_for()
+    {
+        using var folder = new TemporaryFolder();
+        folder.Write("Test.cs", "var watch = Start();\n    await watch.NextAsync(timeout);\n");
+        var path = Path.Combine(folder.Path, "Test.cs");
+        var test = new TestResult(
+            "A",
+            HasFailed: true,
+            Hang.Timeout,
+            Output: "",
+            $"{typeof(OperationCanceledException)} : The operation was canceled.",
+            $"   at System.Threading.SemaphoreSlim.WaitAsync()\n   at Tests.A() in {path}:line 2\n");
+
+        Assert.EndsWith(
+            $"After 300 s, the test still waited for:\n  {path}(2): await watch.NextAsync(timeout);",
+            $"{FailedTest.Of(test).Report}",
+            StringComparison.Ordinal);
+    }
 
     private static string Report(string law, int steps, params int[] marked) =>
-        Head([$"{law}: It is violated."], seed: 1, "Random")
+        Head([$"{law}: It is violated."], seed: "0x1")
         + Trace([.. Enumerable.Range(1, steps).Select(step => ($"step {step}", marked.Contains(step)))], int.MaxValue)
         + Section("replay", Command);
 
@@ -100,7 +137,7 @@ public sealed class TestSummaryTests
             trx + "UnitTestResult",
             new XAttribute("testName", test.Name),
             new XAttribute("outcome", test.Outcome),
-            new XElement(trx + "ErrorInfo", new XElement(trx + "Message", test.Message))));
-        return RunSummary.Write([.. FailedTest.Read($"{new XElement(trx + "TestRun", results)}")]);
+            new XElement(trx + (test.Outcome == "Passed" ? "StdOut" : "Message"), test.Message)));
+        return RunSummary.Write([new XElement(trx + "TestRun", results)]);
     }
 }

@@ -44,6 +44,26 @@ public sealed class HangTests
         }
     }
 
+    [Fact]
+    [Trait("Category", "Slow")]
+    [Trait("Category", "Linux")]
+    public async Task An_abandoned_step_leaves_its_core_to_other_work()
+    {
+        using var released = new ManualResetEventSlim();
+        var status = new TaskCompletionSource<string>();
+        var failure = Simulation.Search(Impatient, _ =>
+        {
+            released.Wait();
+            status.SetResult(File.ReadAllText("/proc/thread-self/stat"));
+            return Task.CompletedTask;
+        }).Failure;
+        released.Set();
+
+        Assert.NotNull(failure);
+        var fieldsAfterName = (await status.Task.WaitAsync(Hang.Timeout)).Split(") ")[^1].Split(' ');
+        Assert.Equal($"{ThreadDemotion.MaxNice}", fieldsAfterName[16]);
+    }
+
     private static async Task RunAsync(SimWorld world, string kind, ManualResetEventSlim released)
     {
         if (kind != "loops in a handler")

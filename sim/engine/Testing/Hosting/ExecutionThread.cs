@@ -5,16 +5,19 @@ namespace Vigil.Sim.Engine;
 
 /// <summary>A thread that runs one execution at a time, while its caller waits and watches.</summary>
 /// <remarks>.NET can't stop a thread, but a caller can abandon this one and go on to report the execution.</remarks>
-#pragma warning disable CA1001 // The thread lives as long as the process, and its semaphores have no handles.
+#pragma warning disable CA1001 // The thread lives as long as the process, and it waits without handles.
 internal sealed class ExecutionThread
 #pragma warning restore CA1001
 {
     private static readonly ConcurrentBag<ExecutionThread> Idle = [];
 
     private readonly SemaphoreSlim _begun = new(0);
-    private readonly SemaphoreSlim _ended = new(0);
+
+    /// <summary>An execution takes too long for a caller to gain from spinning.</summary>
+    private readonly ManualResetEventSlim _ended = new(initialState: false, spinCount: 0);
     private Action? _work;
     private ExceptionDispatchInfo? _failure;
+    private volatile ThreadDemotion? _demotion;
 
     private ExecutionThread() => new Thread(Serve) { IsBackground = true, Name = "execution" }.UnsafeStart();
 
@@ -37,6 +40,7 @@ internal sealed class ExecutionThread
             return false;
         }
 
+        _ended.Reset();
         var failure = _failure;
         _failure = null;
         Idle.Add(this);
@@ -44,13 +48,18 @@ internal sealed class ExecutionThread
         return true;
     }
 
+    /// <summary>Leaves the execution running with the lowest priority. Don't use the thread again.</summary>
+    public void Abandon() => _demotion?.Apply();
+
     private void Serve()
     {
+        // The race finder terminates its process after a step that doesn't end.
+        _demotion = Scheduler.Threads is null ? new ThreadDemotion() : null;
         while (true)
         {
             _begun.Wait();
             RunWork();
-            _ended.Release();
+            _ended.Set();
         }
     }
 

@@ -92,7 +92,7 @@ internal sealed class GuardedExecution(ExecutionLimits limits)
         + (HasThreads
             ? "Look for a loop that never waits, or a blocking call to native code. The test process was terminated."
             : "Look for a blocking call (Wait, Result, a sleep, a lock that is held), or a loop that only awaits "
-                + "completed tasks, such as Task.Delay(0). Its thread can't be stopped and keeps running: "
+                + "completed tasks, such as Task.Delay(0). Its thread can't be stopped, and has the lowest priority: "
                 + $"`dotnet-stack report -p {Environment.ProcessId}` shows where it is.");
 
     /// <summary>Collects once. <c>GetTotalMemory(true)</c> would repeat until the heap stops changing.</summary>

@@ -87,7 +87,7 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
     /// <param name="bySeed">The command that brings it back from its seed; null for none.</param>
     public void SaveUnshrunk(SimulationSchedule schedule, string? bySeed)
     {
-        Console.Error.Write(FailureSections.Found($"{schedule.Test}: {schedule.Message}", schedule.Seed));
+        Console.Error.Write(FailureSections.Found($"{schedule.Test}: {schedule.Message}", Seeds.Format(schedule.Seed)));
         var saved = FailurePipeline.Describe("Saving", () =>
             FailureSections.Section("saved", Write(PathOfUnshrunk(schedule.Test), schedule.Write())));
         Console.Error.Write(saved + FailureSections.BySeed(bySeed));

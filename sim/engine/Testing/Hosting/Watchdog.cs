@@ -15,7 +15,7 @@ internal static class Watchdog
     private static readonly TimeSpan PollTime = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan WaitPollTime = TimeSpan.FromMilliseconds(10);
     private static readonly AsyncLocal<ExecutionLimits?> Limits = new();
-    private static readonly AsyncLocal<Func<ulong?, string?>?> Command = new();
+    private static readonly AsyncLocal<Func<ulong?, FailureSeed>?> SeedOf = new();
     private static readonly object Ending = new();
 
     private static int s_excused;
@@ -38,9 +38,9 @@ internal static class Watchdog
 
     private static ExecutionLimits CurrentLimits => Limits.Value ?? ExecutionLimits.Default;
 
-    /// <summary>Sets the function that returns the command for a seed, in the current execution context.</summary>
-    /// <remarks>The watchdog prints that command if it has to end the process.</remarks>
-    public static void ReproduceWith(Func<ulong?, string?> command) => Command.Value = command;
+    /// <summary>Sets the function that describes the seed of an execution, in the current execution context.</summary>
+    /// <remarks>The watchdog prints its result if it has to end the process.</remarks>
+    public static void ReproduceWith(Func<ulong?, FailureSeed> seedOf) => SeedOf.Value = seedOf;
 
     /// <summary>Runs an execution within the limits. A nested call is part of the outer one.</summary>
     /// <param name="execution">Runs the execution. If it is abandoned, it may still be changing its objects.</param>
@@ -196,6 +196,7 @@ internal static class Watchdog
             }
 
             guarded.Scheduler?.Abandon();
+            thread.Abandon();
             throw runaway;
         }
     }
@@ -205,8 +206,8 @@ internal static class Watchdog
         // Only the first of several reports is printed.
         lock (Ending)
         {
-            var command = FailureSections.BySeed(Command.Value?.Invoke(runaway.Seed));
-            Console.Error.Write($"{FailureSections.Abandoned(runaway)}{command}The process ends to stop it.\n");
+            var seed = SeedOf.Value?.Invoke(runaway.Seed) ?? new(runaway.Seed is { } known ? Seeds.Format(known) : "");
+            Console.Error.Write($"{FailureSections.Abandoned(runaway, seed)}The process ends to stop it.\n");
             Environment.Exit(ExitCode);
         }
     }

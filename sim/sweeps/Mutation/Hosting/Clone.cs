@@ -29,12 +29,21 @@ internal sealed record Clone(string Root, string Configuration)
             WorkingDirectory = Root,
             RedirectStandardOutput = true,
         };
+
+        // Such variables change what a test runs.
+        foreach (var name in start.Environment.Keys.Where(IsOfVigil).ToList())
+        {
+            start.Environment.Remove(name);
+        }
+
         using var process = new Process { StartInfo = start };
         using var started = Start(process);
         var output = process.StandardOutput.ReadToEnd();
         process.WaitForExit();
         return (process.ExitCode, output);
     }
+
+    private static bool IsOfVigil(string variable) => variable.StartsWith("VIGIL_", StringComparison.Ordinal);
 
     private static Clone? Find(string program)
     {

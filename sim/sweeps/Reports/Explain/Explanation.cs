@@ -54,8 +54,7 @@ internal static class Explanation
             Command = command,
             Suite = $"{schedule.Suite} {schedule.Scope}".TrimEnd(),
             Bounds = isOfStates ? StateSuite.FindScope(schedule.Scope)?.Bounds ?? "" : "",
-            Seed = isOfStates ? "" : $"0x{schedule.Seed:x}",
-            Strategy = schedule.Strategy,
+            Strategy = isOfStates ? "" : schedule.Strategy,
             Mutant = schedule.Mutant,
             Hash = $"0x{schedule.Hash:x16}",
         };

@@ -37,9 +37,9 @@ internal sealed record SweepPlan(
         return SuiteSearch.Of(Setup, Block, Strategy, SeedOf(first)) with { Offset = first };
     }
 
-    /// <summary>The command that replays an execution, after the earlier executions of its block.</summary>
-    public string? CommandFor(string program, ulong seed) =>
-        SearchOf(unchecked((long)(seed - FirstSeed))).CommandFor(program, seed);
+    /// <summary>The seed that replays an execution, after the earlier executions of its block.</summary>
+    public FailureSeed SeedFor(string program, ulong seed) =>
+        SearchOf(unchecked((long)(seed - FirstSeed))).SeedFor(program, seed);
 
     /// <summary>The seed of an execution, given its index from 0.</summary>
     public ulong SeedOf(long execution) => unchecked(FirstSeed + (ulong)execution);

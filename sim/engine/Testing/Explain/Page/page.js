@@ -5,7 +5,7 @@ function renderVerdict() {
   document.title = `${data.test ? `${data.test} failed`
     : violation ? `${violation.law} violated` : "All properties passed"} · Vigil`;
   const facts = [
-    ["suite", data.suite], ["bounds", data.bounds], ["seed", data.seed && `${data.seed} (${data.strategy})`],
+    ["suite", data.suite], ["bounds", data.bounds], ["seed", data.seed], ["strategy", data.strategy],
     ["mutant", data.mutant], ["choices", String(data.choices)], ["hash", data.hash],
   ];
   byId("verdict").append(
