@@ -36,9 +36,9 @@ internal sealed class Explained
         return Schedule.Of(smallest, result.Seed, nameof(Strategy.Random));
     }
 
-    /// <summary>The stored schedule of a seeded bug.</summary>
-    public static Schedule Stored(string name) => Schedule.Read(
-        File.ReadAllText(Path.Combine(Repository.Root, "sim", "mutants", "schedules", $"{name}.schedule.json")));
+    /// <summary>The stored schedule of a seeded bug, or what a search finds in its place.</summary>
+    public static Schedule Stored(string name) => StoredSchedule.Reproduce(Schedule.Read(
+        File.ReadAllText(Path.Combine(Repository.Root, "sim", "mutants", "schedules", $"{name}.schedule.json"))));
 
     /// <summary>The model checker's counterexample for a seeded bug, and its report.</summary>
     public static (Schedule Schedule, string Report) FindCounterexample(string name, string bug)

@@ -13,26 +13,20 @@ namespace Vigil.Tests.Mutants;
 [Trait("Category", "Slow")]
 public sealed class MutantLaws(ITestOutputHelper output)
 {
-    /// <summary>
-    /// Any change of the draws makes a search a new sample, so its limit must be far above what a bug usually needs.
-    /// </summary>
-    private const int Margin = 10;
-
     private static readonly string Folder = Path.Combine(Repository.Root, "sim", "mutants", "schedules");
 
     public static TheoryData<string> Cases => [.. DeliberateBugs.Cases.Select(mutant => mutant.FileName)];
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public void Every_mutant_violates_its_law_in_its_stored_schedule_which_passes_without_it(string file)
+    public void Every_mutant_violates_its_law_in_an_execution_that_passes_without_it(string file)
     {
         var mutant = DeliberateBugs.Cases.Single(one => one.FileName == file);
         var path = Path.Combine(Folder, file);
         Assert.True(File.Exists(path), $"{file} is missing. CONTRIBUTING.md says how to store it.");
         var schedule = Schedule.Read(File.ReadAllText(path));
         Assert.Equal(mutant.Name, schedule.Mutant);
-        Assert.Contains(schedule.Law, mutant.Laws);
-        StoredScheduleTests.AssertValid(schedule, "sim/mutants/schedules");
+        Assert.Contains(StoredSchedule.Reproduce(schedule).Law, mutant.Laws);
     }
 
     /// <summary>One test, because the cases of a theory would share one core.</summary>
@@ -72,8 +66,7 @@ public sealed class MutantLaws(ITestOutputHelper output)
     [Fact]
     public void A_story_ends_where_a_check_inside_the_execution_failed()
     {
-        var schedule = Schedule.Read(File.ReadAllText(Path.Combine(Folder, "ExpireInLoop.schedule.json")));
-        var replay = ReplayResult.Of(schedule);
+        var replay = ReplayResult.Of(Explained.Stored("ExpireInLoop"));
         var report = Assert.IsType<ExecutionReport>(replay.Report.Report);
         Assert.DoesNotContain("Answered is violated", HistoryTrace.Write(report)[^1], StringComparison.Ordinal);
         Assert.Matches(
@@ -95,7 +88,7 @@ public sealed class MutantLaws(ITestOutputHelper output)
     /// <summary>Searches for a bug, and returns null if the search finds it by one of its properties.</summary>
     private string? DescribeMiss(MutantCase mutant)
     {
-        var loop = new SearchLoop(Strategy.Random, 1, Margin * mutant.MaxExecutions, TimeProvider.System);
+        var loop = new SearchLoop(Strategy.Random, 1, mutant.SureExecutions, TimeProvider.System);
         var result = new SuiteSearch(mutant.Setup, loop) { CheckEvery = 0 }.Run();
         var law = result.Failure is { } failure ? Schedule.Of(failure, result.Seed, $"{loop.Strategy}").Law : "nothing";
         var outcome = $"{mutant.Name} in {mutant.Suite}: violated {law} after {result.Executions} executions";

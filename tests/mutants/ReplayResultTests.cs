@@ -19,7 +19,7 @@ public sealed class ReplayResultTests
             .Order(StringComparer.Ordinal)
             .Where(path => !CorpusTests.IsPastFinding(Path.GetFileName(path)))
             .Select(path => Schedule.Read(File.ReadAllText(path)))
-            .Select(schedule => ReplayResult.Of(schedule).Schedule)
+            .Select(schedule => StoredSchedule.Reproduce(schedule))
             .Where(schedule => schedule.Choices.Any(choice => choice.Kind == ChoiceKind.Step)),
     ];
 

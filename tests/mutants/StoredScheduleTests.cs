@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Vigil.Tests.Mutants;
 
-/// <summary>Stored schedules can fail as regression tests, stay small, and can be read in all formats.</summary>
+/// <summary>Stored schedules are shortcuts to their bugs, stay small, and can be read in all formats.</summary>
 [Trait("Category", "Slow")]
 public sealed class StoredScheduleTests
 {
@@ -24,15 +24,27 @@ public sealed class StoredScheduleTests
 
     private static Schedule Duplicate => Explained.Stored("RepeatAfterSync");
 
+    private static Schedule Stale => Duplicate with { Workload = new(new(), [new([])], []) };
+
+    private static Schedule Endless =>
+        Duplicate with { Law = Schedule.AnyLaw, Workload = new(new(), [new([new PauseStep(int.MaxValue)])], []) };
+
     [Fact]
-    public void A_schedule_that_no_longer_shows_its_bug_is_a_problem() => Assert.StartsWith(
-        "The schedule no longer violates Unique",
-        StoredSchedule.FindProblem(Duplicate with { Mutant = "VoteTwice" }),
+    public void A_bug_that_no_search_finds_is_a_problem() => Assert.StartsWith(
+        "The bug VoteTwice wasn't found in 500 orders of its stored input, or in 20 new executions.",
+        ProblemOf(Stale with { Mutant = "VoteTwice" }),
         StringComparison.Ordinal);
 
     [Fact]
-    public void A_schedule_that_violates_another_law_is_a_problem() =>
-        Assert.NotNull(StoredSchedule.FindProblem(Duplicate with { Law = "LeaseEnds" }));
+    public void A_stale_schedule_is_replaced_by_a_search()
+    {
+        Assert.True(Stale.Run().Holds);
+        Assert.Equal("Unique", StoredSchedule.Reproduce(Stale).Run().Failure?.Law);
+    }
+
+    [Fact]
+    public void A_violation_of_another_law_does_not_reproduce_a_schedule() =>
+        Assert.Equal(ReplayResultKind.Gone, ReplayResult.Of(Duplicate with { Law = "LeaseEnds" }, 0).Kind);
 
     [Fact]
     public void A_schedule_with_an_unknown_law_is_reproduced_by_any_violation() => Assert.NotNull(
@@ -41,29 +53,24 @@ public sealed class StoredScheduleTests
     [Fact]
     public void A_schedule_that_also_fails_with_the_bug_off_is_a_problem() => Assert.StartsWith(
         "The schedule also fails with the bug disabled",
-        StoredSchedule.FindProblem(Duplicate with
-        {
-            Law = Schedule.AnyLaw,
-            Workload = new(new(), [new([new PauseStep(int.MaxValue)])], []),
-        }),
+        ProblemOf(Endless),
         StringComparison.Ordinal);
 
     [Fact]
-    public void A_passing_schedule_that_no_longer_fits_is_a_problem() => Assert.StartsWith(
-        "The schedule no longer matches",
-        StoredSchedule.FindProblem(Duplicate with { Mutant = "" }),
-        StringComparison.Ordinal);
+    public void A_schedule_without_a_bug_must_pass_but_can_be_stale()
+    {
+        Assert.Empty(StoredSchedule.Reproduce(Stale with { Mutant = "" }).Run().Findings);
+        Assert.StartsWith("The schedule fails", ProblemOf(Endless with { Mutant = "" }), StringComparison.Ordinal);
+    }
 
     [Fact]
     public void Refreshing_repairs_a_schedule_that_no_longer_shows_its_bug()
     {
         using var folder = new TemporaryFolder();
         var path = Path.Combine(folder.Path, "stale.schedule.json");
-        var stale = Duplicate with { Workload = new Workload(new WorldOptions(), [new ClientScript([])], []) };
-        File.WriteAllText(path, stale.Write());
-        Assert.NotNull(StoredSchedule.FindProblem(stale));
+        File.WriteAllText(path, Stale.Write());
         Assert.Equal(ExitCodes.Held, ScheduleRefresh.Run(folder.Path));
-        Assert.Null(StoredSchedule.FindProblem(Schedule.Read(File.ReadAllText(path))));
+        Assert.Equal(ReplayResultKind.Exact, ReplayResult.Of(Schedule.Read(File.ReadAllText(path)), 0).Kind);
     }
 
     [Fact]
@@ -96,12 +103,6 @@ public sealed class StoredScheduleTests
                 : null;
     }
 
-    /// <summary>Fails unless a stored schedule is a valid regression test.</summary>
-    internal static void AssertValid(Schedule schedule, string folder)
-    {
-        if (StoredSchedule.FindProblem(schedule) is { } problem)
-        {
-            Assert.Fail($"{problem}\nTo record it again: dotnet run --project sim -- bugs --refresh {folder}");
-        }
-    }
+    private static string ProblemOf(Schedule schedule) =>
+        Assert.Throws<InvalidOperationException>(() => StoredSchedule.Reproduce(schedule, maxExecutions: 20)).Message;
 }

@@ -13,7 +13,7 @@ public sealed class TraceStopTests
     [Fact]
     public void A_replay_stops_in_the_code_of_each_step()
     {
-        var schedule = Load("RepeatAfterSync");
+        var schedule = Explained.Stored("RepeatAfterSync");
         var run = schedule.Run(keepsTrace: true);
 
         Assert.Contains("Vigil.Sim.Harness.SimClient.", StackAt(" put "), StringComparison.Ordinal);
@@ -35,7 +35,7 @@ public sealed class TraceStopTests
     [InlineData("CheckAtDoor.Auth", "BROKEN", "TestExecution.Break(")]
     public void A_replay_stops_at_the_violation(string name, string text, string method)
     {
-        var schedule = Load(name);
+        var schedule = Explained.Stored(name);
         var run = schedule.Run(keepsTrace: true);
 
         var stop = Assert.IsType<TraceStop>(TraceStop.AtViolation(run));
@@ -62,7 +62,7 @@ public sealed class TraceStopTests
     [Trait("Category", "Long")]
     public void Each_stored_failure_stops_at_a_marked_step() => Assert.All(Directory.GetFiles(Folder), path =>
     {
-        var schedule = Schedule.Read(File.ReadAllText(path));
+        var schedule = StoredSchedule.Reproduce(Schedule.Read(File.ReadAllText(path)));
         var run = schedule.Run(keepsTrace: true);
         var stop = Assert.IsType<TraceStop>(TraceStop.AtViolation(run));
         Assert.True(run.Trace[stop.Step - 1].IsMarked, $"Step {stop.Step} is not marked.");
@@ -73,7 +73,8 @@ public sealed class TraceStopTests
     [Trait("Category", "Slow")]
     public async Task The_command_prints_the_trace_and_waits_in_its_own_process()
     {
-        var path = Path.Combine(Folder, "RepeatAfterSync.schedule.json");
+        using var file = TemporaryFile.With(Explained.Stored("RepeatAfterSync").Write());
+        var path = file.Path;
         using var replay = new ChildProcess(SimProcessRun.Of("replay", "--debug", "--step", "2", path));
         Assert.EndsWith("and at step 2.", await replay.ReadAsync("Attach", fromErrors: true), StringComparison.Ordinal);
         Assert.StartsWith("Unique", await replay.ReadAsync("BROKEN"), StringComparison.Ordinal);
@@ -84,9 +85,6 @@ public sealed class TraceStopTests
     }
 
     private static string Folder => Path.Combine(Repository.Root, "sim", "mutants", "schedules");
-
-    private static Schedule Load(string name) =>
-        Schedule.Read(File.ReadAllText(Path.Combine(Folder, $"{name}.schedule.json")));
 
     private static string StackOf(Schedule schedule, TraceStop? stop)
     {

@@ -35,6 +35,9 @@ internal sealed record MutantCase(string Name, Suite Suite)
     /// <summary>The number of executions after which a search gives up by default.</summary>
     public int MaxExecutions => Suite is TestSuite ? 3000 : 1000;
 
+    /// <summary>The limit of a search that must find the bug. Any change of the draws makes it a new sample.</summary>
+    public int SureExecutions => 10 * MaxExecutions;
+
     /// <summary>The name of its file in <c>sim/mutants/schedules</c>.</summary>
     public string FileName => IsOfSweep ? $"{Name}.schedule.json" : $"{Name}.{Suite}.schedule.json";
 

@@ -1,0 +1,126 @@
+using Vigil.Core;
+using Vigil.Raft;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
+using Vigil.Storage;
+using Vigil.Tests.Impl.Storage;
+using Xunit;
+
+namespace Vigil.Tests.Mutants;
+
+/// <summary>Past failures that a search finds too rarely. Each script passes, and fails if its fix is undone.</summary>
+public sealed class ScriptedFindingTests
+{
+    private const int DiskBytes = 1 << 20;
+
+    [Fact]
+    public void Deferred_progress_is_not_below_the_revision_of_its_request() => Check("ProgressBelowWhatWasSeen", () =>
+    {
+        var answers = new StreamAnswers(new MemoryTally());
+        answers.AddProgress(revision: 2);
+        Assert.False(answers.TryTake(behind: 0, current: 2, out _));
+        answers.AddProgress(revision: 3);
+
+        answers.DeferProgress();
+        answers.PromiseDeferred(current: 3);
+
+        return answers.TryTakeProgress(out _) && answers.TryTakeProgress(out var second) && second.Revision == 3;
+    });
+
+    [Fact]
+    public void A_release_of_the_reserve_waits_for_an_earlier_one() => Check("ReleaseWithoutWaiting", () =>
+        OnSmallDisk(async (image, _, space) =>
+        {
+            var earlier = space.ReleaseAsync();
+            await space.ReleaseAsync();
+            var isFree = !image.Names.Contains(FileNames.Reserve);
+            await earlier;
+            return isFree;
+        }));
+
+    [Fact]
+    public void A_snapshot_cannot_take_the_space_of_a_released_reserve() => Check("SnapshotTakesReserve", () =>
+        OnSmallDisk(async (image, _, space) =>
+        {
+            var (snapshot, isWriting) = (new TaskCompletionSource(), new TaskCompletionSource());
+            var writing = space.TryWriteAsync(bytes: 100, async () =>
+            {
+                isWriting.SetResult();
+                await snapshot.Task;
+            });
+            await isWriting.Task;
+            var release = space.ReleaseAsync();
+            await ReaderPauses.YieldAsync(steps: 100);
+            var isKept = image.Names.Contains(FileNames.Reserve);
+            snapshot.SetResult();
+            await release;
+            return await writing && isKept;
+        }));
+
+    [Fact]
+    public void An_append_on_a_full_disk_deletes_the_segments_before_a_snapshot() => Check("KeepCoveredSegments", () =>
+        OnSmallDisk(async (image, log, space) =>
+        {
+            for (var index = 1; index <= 20; index++)
+            {
+                await log.AppendAsync(new HardState(1, 0, index), [OnDisk.Entry(index, bytes: 900)], sync: true);
+            }
+
+            await log.SaveSnapshotAsync(OnDisk.Snapshot(20));
+            await log.CutAsync();
+            await space.ReleaseAsync();
+            image.Faults = new DiskFaults { CapacityBytes = image.UsedBytes };
+
+            var append = log.AppendAsync(null, [OnDisk.Entry(21, bytes: 5_000)], sync: true).AsTask();
+            return await Record.ExceptionAsync(() => append) is null;
+        }));
+
+    /// <summary>The remaining member crashes at many times after it has begun to remove the other.</summary>
+    [Theory]
+    [InlineData("RemovalForgottenByLastVoter")]
+    [InlineData("RemovalAnnouncedBeforeSync")]
+    [Trait("Category", "Slow")]
+    public void The_last_voter_remembers_a_removal(string bug) => Check(bug, () =>
+        Enumerable.Range(1, 20).All(seed =>
+        {
+            var world = new WorldOptions { Members = 2, MemberSyncsMs = [100, 0], ThinksMs = 300 };
+            var removal = new FaultStep(FaultKind.MemberReturn, FaultStep.Server, After: 0, LastsMs: 500)
+            {
+                Member = 1,
+                WaitsMs = 8_000,
+                Overlaps = true,
+            };
+            var crash = new FaultStep(FaultKind.Restart, FaultStep.Server, After: 0, LastsMs: 1_000)
+            {
+                WaitsMs = 25 * seed,
+            };
+            var client = new ClientScript([new PutStep(0, PrevKv: false), new SleepStep(12_000)]);
+            var workload = new Workload(world, [client], [removal, crash]);
+            return Execution.Run(workload, new ChoiceStream(new RandomWalk((ulong)seed)), default).Holds;
+        }));
+
+    private static void Check(string bug, Func<bool> passes)
+    {
+        Assert.True(passes());
+        using var enabled = ActiveMutant.SwitchOn(bug);
+        Assert.False(passes(), $"The script doesn't notice the bug {bug}.");
+    }
+
+    private static bool OnSmallDisk(Func<DiskImage, LogStore, DiskSpace, Task<bool>> script)
+    {
+        var (image, passes) = (new DiskImage("disk"), false);
+        var options = OnDisk.Small with
+        {
+            FillBytes = 1_024,
+            ReadDisk = () => ((image.Faults.CapacityBytes ?? DiskBytes) - image.UsedBytes, DiskBytes),
+        };
+        OnDisk.Run(image, async disk =>
+        {
+            using var log = await LogOpener.CreateAsync(disk, OnDisk.Identity, new HardState(1, 0, 0), null, options);
+            await log.PrepareSpaceAsync();
+            Assert.Contains(FileNames.Reserve, image.Names);
+            passes = await script(image, log, log.Space!);
+        });
+        return passes;
+    }
+}
