@@ -109,7 +109,7 @@ public sealed partial class VigilStore : IAsyncDisposable, IDisposable
         try
         {
             // Checks the connection and the login, and reads the current revision.
-            await backend.ProbeAsync(cancellationToken);
+            await backend.ReachAsync(cancellationToken);
             return new VigilStore(backend);
         }
         catch

@@ -28,9 +28,12 @@ internal sealed class RemoteBackend(RemoteConnection connection) : IStoreBackend
 
     public void ThrowIfEnded(CancellationToken cancellationToken) => connection.ThrowIfEnded(cancellationToken);
 
+    /// <summary>Completes when a server with a leader has responded, whether or not it has an alarm.</summary>
+    public Task ReachAsync(CancellationToken cancellationToken) => TxnAsync(new TxnOp([], [], []), cancellationToken);
+
     public async Task ProbeAsync(CancellationToken cancellationToken)
     {
-        await TxnAsync(new TxnOp([], [], []), cancellationToken);
+        await ReachAsync(cancellationToken);
         await connection.CallAsync(
             async token => await ListAlarmsAsync(token) switch
             {

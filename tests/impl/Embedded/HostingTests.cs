@@ -92,8 +92,8 @@ public sealed class HostingTests : IDisposable
         await using var server = await VigilHost.StartForTestAsync();
         await using var client = Vigil.Client.Hosting.VigilChannel.Connect(server.Urls[0]);
         _builder.Services.AddVigilStore(_ => VigilStore.ConnectAsync(client));
-        using var host = await StartAsync();
         await client.AlarmAsync(new() { Action = Api.AlarmRequest.Types.AlarmAction.Activate, Alarm = alarm });
+        using var host = await StartAsync();
         Assert.Equal(status, await CheckAsync(host));
     }
 
