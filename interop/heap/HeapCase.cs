@@ -6,6 +6,7 @@ internal enum Subject
     Durable,
     InMemory,
     Server,
+    InMemoryServer,
 }
 
 /// <summary>The subject, the heap limit and the random choices that a seed stands for.</summary>
@@ -19,11 +20,14 @@ internal sealed class HeapCase
         Seed = seed;
         Subject = (seed % 6) switch
         {
+            3 when seed % 12 == 9 => Subject.InMemoryServer,
             0 or 3 => Subject.Server,
             5 => Subject.InMemory,
             _ => Subject.Durable,
         };
-        HeapBytes = (long)Between(128, 1024) << 20;
+
+        // A case takes time in proportion to its heap, and a small heap has the least slack.
+        HeapBytes = (long)Between(128, Between(128, 1024)) << 20;
     }
 
     public int Seed { get; }

@@ -56,7 +56,7 @@ internal static class HeapCommand
         Exception? failure = null;
         try
         {
-            await (test.Subject == Subject.Server
+            await (test.Subject is Subject.Server or Subject.InMemoryServer
                 ? ServerWorkload.RunAsync(test, vigil, folder.FullName, log)
                 : RunLibraryAsync(test, folder.FullName, log));
         }

@@ -8,7 +8,7 @@ namespace Vigil.Interop.Heap;
 internal sealed class LibraryWorkload(HeapCase test, VigilStore store, string folder)
     : Workload(test, store, Console.Out)
 {
-    protected override IEnumerable<Func<Task<string>>> OwnSteps => [BackUpAsync];
+    protected override IEnumerable<Func<Task<string>>> OwnSteps => [BackUpAsync, StallAsync, StallAsync];
 
     /// <summary>Runs the workload, and prints the number of keys as its last line.</summary>
     public static async Task FillAsync(HeapCase test, string folder)
@@ -49,6 +49,37 @@ internal sealed class LibraryWorkload(HeapCase test, VigilStore store, string fo
         {
             throw new InvalidOperationException($"Only {used >> 20} MiB of the heap are in use: {rejection}");
         }
+    }
+
+    /// <summary>Opens enumerators whose consumers stay busy with one of their first items.</summary>
+    private Task<string> StallAsync()
+    {
+        var (count, items) = (Test.Between(1, 1000), Test.Between(1, 2000));
+        var watch = Draws.WithOptions(StoreWatchOptions.For(RequestDraws.Prefix));
+        var scan = Draws.WithOptions(new RangeOp(default)) with { SortTarget = SortTarget.Key, CountOnly = false };
+        var (kind, open) = Test.OneOf<(string, Func<IAsyncEnumerable<object>>)>(
+        [
+            ("watches of events", () => Store.WatchAsync(Draws.Range(), Ending)),
+            ($"watches like {watch}", () => Store.WatchAsync(watch with { Range = Draws.Range() }, Ending)),
+            ($"scans like {scan}", () => Store.ScanAsync(scan with { Range = Draws.Range() }, Ending)),
+            ("histories", () => Store.GetHistoryAsync(Draws.Key(), Ending)),
+        ]);
+        Console.WriteLine($"opens {count} {kind}");
+        for (var i = 0; i < count; i++)
+        {
+            var results = open();
+            Keep(async () =>
+            {
+                var left = items;
+                await foreach (var result in results)
+                {
+                    left -= result is StoreWatchResponse ? 1000 : 1;
+                    await (left > 0 ? Task.CompletedTask : Task.Delay(Timeout.Infinite, Ending));
+                }
+            });
+        }
+
+        return Task.FromResult($"  each stalls after {items} events or keys");
     }
 
     private async Task<string> BackUpAsync()

@@ -12,12 +12,19 @@ internal static class Rejections
         EtcdErrors.RequestTooManyRequests.Message,
         "the events of revision",
         "the limit is",
+        "which is the limit",
+        "the response needs",
+        "no memory for the response",
     ];
 
     /// <summary>Whether a failure is a rejection that names its cause, and that leaves the store usable.</summary>
     public static bool Includes(Exception failure) => failure switch
     {
-        StoreException { Error: StoreError.NoSpace } => true,
+        StoreException { Error: StoreError.NoSpace } => !failure.Message.Contains("be read", StringComparison.Ordinal),
+
+        // A drawn request can be invalid, and a drawn lease can expire.
+        StoreException { Error: StoreError.LeaseNotFound } => true,
+        StoreException { Error: StoreError.KeyNotFound or StoreError.DuplicateKey or StoreError.Compacted } => true,
         WatchCompactedException => true,
         ArgumentException => failure.Message.Contains("Split the data", StringComparison.Ordinal),
         _ => Array.Exists(OfServer, cause => failure.Message.Contains(cause, StringComparison.Ordinal)),

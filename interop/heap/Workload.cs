@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Vigil.Core;
 using Vigil.Embedded;
 
@@ -12,12 +13,12 @@ internal abstract class Workload(HeapCase test, VigilStore store, TextWriter log
 
     private readonly CancellationTokenSource _ending = new();
     private readonly List<Task> _watches = [];
-    private readonly List<long> _sharedLeases = [];
-    private int _prefixes;
 
     protected HeapCase Test => test;
 
     protected VigilStore Store => store;
+
+    protected RequestDraws Draws { get; } = new(test, () => store.CurrentRevision);
 
     protected CancellationToken Ending => _ending.Token;
 
@@ -28,11 +29,16 @@ internal abstract class Workload(HeapCase test, VigilStore store, TextWriter log
     public async Task<long> RunAsync()
     {
         Func<Task<string>>[] steps =
-            [FillAsync, FillAsync, FillAsync, BurstAsync, WatchAsync, DeleteAsync, CompactAsync, .. OwnSteps];
+        [
+            FillAsync, FillAsync, FillAsync, BurstAsync, WatchAsync, DeleteAsync, CompactAsync, RequestAsync,
+            RequestAsync, RequestAsync, .. OwnSteps,
+        ];
         await store.PutAsync(Witness, "kept");
-        for (var count = test.Between(4, 8); count > 0; count--)
+        await log.WriteLineAsync(await FillAsync());
+        for (var count = test.Between(5, 10); count > 0; count--)
         {
-            await log.WriteLineAsync(await test.OneOf(steps)());
+            var (clock, step) = (Stopwatch.StartNew(), await test.OneOf(steps)());
+            await log.WriteLineAsync($"{step} ({clock.Elapsed.TotalSeconds:0.0} s)");
             await Task.WhenAll(_watches.Where(static watch => watch.IsFaulted));
         }
 
@@ -52,7 +58,7 @@ internal abstract class Workload(HeapCase test, VigilStore store, TextWriter log
         await store.DeleteAsync(KeyRange.All);
         foreach (var leases in (await store.ListLeasesAsync()).Chunk(200))
         {
-            await Task.WhenAll(leases.Select(lease => store.RevokeLeaseAsync(lease)));
+            await Task.WhenAll(leases.Select(lease => RejectionOf(() => store.RevokeLeaseAsync(lease))));
         }
 
         await store.CompactAsync(store.CurrentRevision);
@@ -117,18 +123,20 @@ internal abstract class Workload(HeapCase test, VigilStore store, TextWriter log
     }
 
     private static async Task<long> CountAsync(VigilStore store) =>
-        (await store.GetAsync(new RangeOp(KeyRange.All) { CountOnly = true })).Count;
+        (await store.GetAsync(new RangeOp(KeyRange.Prefix(RequestDraws.Prefix)) { CountOnly = true })).Count;
 
     private async Task<string> FillAsync()
     {
-        var (prefix, keyBytes) = ($"k/{_prefixes++}/", test.Between(8, 20_000));
-        var value = Bytes.Wrap(new byte[test.Between(1, 1_000_000) - 1]);
+        var (keyBytes, isSmall) = (test.Between(8, 20_000), test.Chance(25));
+        var value = Bytes.Wrap(new byte[test.Between(1, isSmall ? 50 : 1_000_000) - 1]);
+        keyBytes = isSmall ? test.Between(8, 50) : keyBytes;
         var keys = test.Chance(75) ? int.MaxValue : test.Between(128, 100_000);
         var (hasOwnLeases, lease) = (test.Chance(20), test.Chance(20) ? await GrantSharedAsync() : 0);
         var itemBytes = keyBytes + value.Length + (hasOwnLeases ? 400 : 150);
         var batch = hasOwnLeases ? 1 : Math.Clamp(BatchBytes / itemBytes, 1, 128);
         var writers = hasOwnLeases ? Math.Clamp(10 * BatchBytes / itemBytes, 1, 200) : test.Between(1, 8);
         var (count, next) = (test.Between(test.HeapBytes / 16, test.HeapBytes) / itemBytes, 0);
+        var keyOf = Draws.Add(Math.Min(keys, count + batch), keyBytes, value);
         await log.WriteLineAsync(
             $"{writers} writers put {count} keys of {keyBytes} bytes, {Math.Min(keys, count)} distinct, with values of"
             + $" {value.Length} bytes{(hasOwnLeases ? " and a lease each" : lease != 0 ? " and one lease" : "")}");
@@ -142,8 +150,7 @@ internal abstract class Workload(HeapCase test, VigilStore store, TextWriter log
             while (Interlocked.Add(ref next, batch) is var end && end - batch <= count)
             {
                 var id = hasOwnLeases ? (await store.GrantLeaseAsync(TimeSpan.FromDays(1))).Id : lease;
-                var puts = Enumerable.Range(end - batch, batch)
-                    .Select(i => new PutOp($"{prefix}{i % keys:x}/".PadRight(keyBytes), value) { Lease = id });
+                var puts = Enumerable.Range(end - batch, batch).Select(i => new PutOp(keyOf(i), value) { Lease = id });
                 await store.TxnAsync(new TxnOp([], [.. puts], []));
             }
         }
@@ -152,21 +159,61 @@ internal abstract class Workload(HeapCase test, VigilStore store, TextWriter log
     private async Task<long> GrantSharedAsync()
     {
         var id = 0L;
-        await RejectionOf(async () => _sharedLeases.Add(id = (await store.GrantLeaseAsync(TimeSpan.FromDays(1))).Id));
+        await RejectionOf(async () => Draws.Leases.Add(id = (await store.GrantLeaseAsync(TimeSpan.FromDays(1))).Id));
         return id;
     }
 
     private async Task<string> BurstAsync()
     {
-        var (prefix, value) = ($"k/{_prefixes++}/", new byte[test.Between(1000, test.HeapBytes / 16)]);
+        var value = new byte[test.Between(1000, test.HeapBytes / 16)];
         var count = test.Between(1, Math.Min(20_000, 2 * test.HeapBytes / value.Length));
-
+        var keyOf = Draws.Add(count, keyBytes: 0, value: default);
         await log.WriteLineAsync($"puts {count} values of {value.Length} bytes at once");
 
         // Each call copies the array.
         var rejections = await Task.WhenAll(
-            Enumerable.Range(0, count).Select(i => RejectionOf(() => store.PutAsync($"{prefix}{i}", value))));
+            Enumerable.Range(0, count).Select(i => RejectionOf(() => store.PutAsync(keyOf(i), value))));
         return $"  {rejections.Count(static one => one is null)} fit";
+    }
+
+    /// <summary>Sends drawn requests, each from several threads at once.</summary>
+    private async Task<string> RequestAsync()
+    {
+        for (var left = test.Between(2, 8); left > 0; left--)
+        {
+            var callers = test.Between(1, 16);
+            var (op, lease) = (Draws.Op(maxOps: 128 / callers), Draws.Number("lease"));
+            var (text, send) = test.Between(1, 20) switch
+            {
+                > 16 => ("lists the leases", () => store.ListLeasesAsync()),
+                > 12 => ("lists the keys of a lease", () => store.GetLeaseAsync(lease)),
+                > 10 => ("renews a lease", () => store.KeepLeaseAliveOnceAsync(lease)),
+                10 => ("defragments", () => store.DefragmentAsync()),
+                _ => (Describe(op), (Func<Task>)(() => SendAsync(op))),
+            };
+            await log.WriteLineAsync($"{callers} times: {text}");
+            var rejections = await Task.WhenAll(Enumerable.Range(0, callers).Select(_ => Task.Factory.StartNew(
+                () => RejectionOf(send), default, TaskCreationOptions.LongRunning, TaskScheduler.Default).Unwrap()));
+            await log.WriteLineAsync($"  {rejections.FirstOrDefault(static one => one is not null) ?? "all fit"}");
+        }
+
+        return "has sent requests";
+
+        Task SendAsync(Op op) => op switch
+        {
+            RangeOp read => store.GetAsync(read),
+            PutOp put => store.PutAsync(put),
+            DeleteRangeOp delete => store.DeleteAsync(delete),
+            _ => store.TxnAsync((TxnOp)op),
+        };
+
+        static string Describe(Op op) => op switch
+        {
+            TxnOp txn => $"if {txn.Compares.Count} comparisons, then {txn.Success.Count} like"
+                + $" ({Describe(txn.Success[0])}), else {txn.Failure.Count} like ({Describe(txn.Failure[0])})",
+            PutOp put => $"{put with { Key = "...", Value = $"{put.Value.Length} bytes" }}",
+            _ => string.Join(' ', $"{op}".Split(' ', StringSplitOptions.RemoveEmptyEntries)),
+        };
     }
 
     private Task<string> WatchAsync()
@@ -174,7 +221,7 @@ internal abstract class Workload(HeapCase test, VigilStore store, TextWriter log
         var keyBytes = test.Between(8, 20_000);
         var count = test.Between(1, Math.Min(20_000, test.HeapBytes / 16 / (1000 + (3 * keyBytes))));
         var hasPrevious = test.Chance(50);
-        Keep(() => ReadWatchAsync("k/", hasPrevious));
+        Keep(() => ReadWatchAsync(RequestDraws.Prefix, hasPrevious));
         for (var i = 0; i < count; i++)
         {
             var prefix = $"idle/{_watches.Count}/".PadRight(keyBytes);
@@ -186,24 +233,18 @@ internal abstract class Workload(HeapCase test, VigilStore store, TextWriter log
 
     private async Task<string> DeleteAsync()
     {
-        if (_sharedLeases is [.., var lease] && test.Chance(50))
+        if (Draws.Leases is [.., var lease] && test.Chance(50))
         {
-            _sharedLeases.Remove(lease);
+            Draws.Leases.Remove(lease);
             return $"revokes a lease with {(await store.RevokeLeaseAsync(lease)).Deleted} keys";
         }
 
-        var prefix = test.Chance(50) ? "k/" : $"k/{test.Between(1, _prefixes + 1) - 1}/";
-        return $"deletes {(await store.DeleteAsync(KeyRange.Prefix(prefix))).Deleted} keys";
+        return $"deletes {(await store.DeleteAsync(Draws.Range())).Deleted} keys";
     }
 
     private async Task<string> CompactAsync()
     {
         await CountAsync(store);
-        if (store.CompactRevision < store.CurrentRevision)
-        {
-            await store.CompactAsync(store.CurrentRevision);
-        }
-
-        return "compacts";
+        return $"compacts; {await RejectionOf(() => store.CompactAsync(store.CurrentRevision)) ?? "it is done"}";
     }
 }
