@@ -55,6 +55,21 @@ public sealed class LeaseDeadlineTests : IDisposable
         Assert.InRange(await ReadSecondsAsync(), 10, 11);
     }
 
+    /// <summary>The times of these leases would be enough WAL for another snapshot.</summary>
+    [Fact]
+    public async Task Opening_and_closing_does_not_write_the_leases_again()
+    {
+        await using (var store = await OpenAsync())
+        {
+            await Task.WhenAll(Enumerable.Range(0, 8000).Select(_ => store.GrantLeaseAsync(TimeSpan.FromHours(1))));
+        }
+
+        var files = Directory.GetFiles(_folder.Path).Order().ToList();
+        _clock.Advance(TimeSpan.FromMinutes(1));
+        await (await OpenAsync()).DisposeAsync();
+        Assert.Equal(files, Directory.GetFiles(_folder.Path).Order());
+    }
+
     private Task<VigilStore> OpenAsync(bool isReadOnly = false) =>
         VigilStore.OpenAsync(_folder.Path, new() { TimeProvider = _clock, ReadOnly = isReadOnly });
 
