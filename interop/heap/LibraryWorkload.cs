@@ -52,18 +52,24 @@ internal sealed class LibraryWorkload(HeapCase test, VigilStore store, string fo
     }
 
     /// <summary>Opens enumerators whose consumers stay busy with one of their first items.</summary>
-    private Task<string> StallAsync()
+    private async Task<string> StallAsync()
     {
-        var (count, items) = (Test.Between(1, 1000), Test.Between(1, 2000));
+        var (keys, items) = (await CountAsync(Store), Test.Between(1, 2000));
         var watch = Draws.WithOptions(StoreWatchOptions.For(RequestDraws.Prefix));
         var scan = Draws.WithOptions(new RangeOp(default)) with { SortTarget = SortTarget.Key, CountOnly = false };
-        var (kind, open) = Test.OneOf<(string, Func<IAsyncEnumerable<object>>)>(
+        var isFiltered = scan
+            is not { MinModRevision: 0, MaxModRevision: 0, MinCreateRevision: 0, MaxCreateRevision: 0 };
+        var (kind, visitsAll, open) = Test.OneOf<(string, bool, Func<IAsyncEnumerable<object>>)>(
         [
-            ("watches of events", () => Store.WatchAsync(Draws.Range(), Ending)),
-            ($"watches like {watch}", () => Store.WatchAsync(watch with { Range = Draws.Range() }, Ending)),
-            ($"scans like {scan}", () => Store.ScanAsync(scan with { Range = Draws.Range() }, Ending)),
-            ("histories", () => Store.GetHistoryAsync(Draws.Key(), Ending)),
+            ("watches of events", false, () => Store.WatchAsync(Draws.Range(), Ending)),
+            ($"watches like {watch}", watch.NoPut || watch.SnapshotFirst,
+                () => Store.WatchAsync(watch with { Range = Draws.Range() }, Ending)),
+            ($"scans like {scan}", isFiltered, () => Store.ScanAsync(scan with { Range = Draws.Range() }, Ending)),
+            ("histories", false, () => Store.GetHistoryAsync(Draws.Key(), Ending)),
         ]);
+
+        // A consumer that may visit every key before it gets an item takes that much time.
+        var count = Test.Between(1, visitsAll ? Math.Min(1000, 20_000_000 / (keys + 1)) : 1000);
         Console.WriteLine($"opens {count} {kind}");
         for (var i = 0; i < count; i++)
         {
@@ -79,7 +85,7 @@ internal sealed class LibraryWorkload(HeapCase test, VigilStore store, string fo
             });
         }
 
-        return Task.FromResult($"  each stalls after {items} events or keys");
+        return $"  each stalls after {items} events or keys";
     }
 
     private async Task<string> BackUpAsync()

@@ -96,6 +96,9 @@ internal abstract class Workload(HeapCase test, VigilStore store, TextWriter log
         }
     }
 
+    protected static async Task<long> CountAsync(VigilStore store) =>
+        (await store.GetAsync(new RangeOp(KeyRange.Prefix(RequestDraws.Prefix)) { CountOnly = true })).Count;
+
     /// <summary>Reads a watch until it ends.</summary>
     protected abstract Task ReadWatchAsync(string prefix, bool hasPrevious);
 
@@ -121,9 +124,6 @@ internal abstract class Workload(HeapCase test, VigilStore store, TextWriter log
             }
         }
     }
-
-    private static async Task<long> CountAsync(VigilStore store) =>
-        (await store.GetAsync(new RangeOp(KeyRange.Prefix(RequestDraws.Prefix)) { CountOnly = true })).Count;
 
     private async Task<string> FillAsync()
     {
