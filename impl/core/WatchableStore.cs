@@ -241,7 +241,7 @@ public sealed class WatchableStore
     {
         ArgumentNullException.ThrowIfNull(op);
         using var pin = Pins.Take();
-        var size = new AnswerSize(_options, memory);
+        using var size = new AnswerSize(_options, memory);
         var values = new ValueReader();
         FoundRange found;
         RangeReader ranges;
@@ -559,7 +559,7 @@ public sealed class WatchableStore
             }
 
             var keys = _mvcc.Leases.KeysOf(id).Select(static index => index.Key);
-            var size = new AnswerSize(_options, memory);
+            using var size = new AnswerSize(_options, memory);
             return memory is null || size.TryAdd(keys.Sum(static key => (long)ListedBytes + key.Length))
                 ? lease.Info with { Keys = [.. keys.Select(key => size.MayBeKept ? Bytes.Copy(key.Span) : key)] }
                 : throw new MemoryBusyException();

@@ -22,6 +22,9 @@ internal sealed class EntrySorter(RangeOp op)
     /// <summary>The memory that was counted for the values to sort by. The response then takes its place.</summary>
     public long CountedBytes { get; private set; }
 
+    /// <summary>The number of versions that are kept.</summary>
+    public int Count => _entries.Count;
+
     /// <summary>Adds the next versions in key order.</summary>
     /// <exception cref="InsufficientMemoryException">The versions to keep exceed <paramref name="size"/>.</exception>
     public void Add(ReadOnlySpan<IndexEntry> entries, ValueReader reader, AnswerSize size)
@@ -30,6 +33,13 @@ internal sealed class EntrySorter(RangeOp op)
         if (isByValue && !TryCountValues(entries, size))
         {
             return;
+        }
+
+        // The last doubling must not go far beyond what the answer may keep.
+        if (size.HasTurn && !isByValue && Count + entries.Length > _entries.Capacity)
+        {
+            var most = Math.Min(2L * _limit, Math.Min(2L * Count, size.RoomVersions) + size.KeysAtOnce);
+            _entries.Capacity = _ranks.Capacity = (int)Math.Max(_entries.Capacity, most);
         }
 
         foreach (ref readonly var entry in entries)

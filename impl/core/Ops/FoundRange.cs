@@ -23,6 +23,9 @@ internal sealed class FoundRange(RangeOp op, long now, Revision before)
     /// <summary>The versions that have passed the filters, in the order of the search.</summary>
     public List<IndexEntry> Entries { get; } = [];
 
+    /// <summary>The number of versions that the search keeps in memory between two steps.</summary>
+    public int KeptCount => _sorter?.Count ?? Entries.Count;
+
     /// <summary>The number of keys in the range, as far as it was searched.</summary>
     public long Count { get; set; }
 
