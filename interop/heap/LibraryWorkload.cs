@@ -62,7 +62,7 @@ internal sealed class LibraryWorkload(HeapCase test, VigilStore store, string fo
         var (kind, visitsAll, open) = Test.OneOf<(string, bool, Func<IAsyncEnumerable<object>>)>(
         [
             ("watches of events", false, () => Store.WatchAsync(Draws.Range(), Ending)),
-            ($"watches like {watch}", watch.NoPut || watch.SnapshotFirst,
+            ($"watches like {watch}", watch.NoPut || watch.SnapshotFirst || watch.Resync,
                 () => Store.WatchAsync(watch with { Range = Draws.Range() }, Ending)),
             ($"scans like {scan}", isFiltered, () => Store.ScanAsync(scan with { Range = Draws.Range() }, Ending)),
             ("histories", false, () => Store.GetHistoryAsync(Draws.Key(), Ending)),
