@@ -21,7 +21,7 @@ internal sealed class Operands(int maxNoted, int compares)
     /// <summary>The values that are yet to be read; without a comparison, they are kept.</summary>
     private readonly List<(IndexEntry Entry, Comparison? Comparison)> _missing = new(compares);
 
-    /// <summary>The comparison with more versions than a round may note, and its remaining keys; null for none.</summary>
+    /// <summary>The comparison that a round could not finish, and its remaining keys; null for none.</summary>
     private (Comparison Comparison, KeyRange Range)? _unfinished;
 
     /// <summary>Whether values were noted, so that what was decided since is not certain.</summary>

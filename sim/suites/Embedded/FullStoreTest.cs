@@ -124,7 +124,7 @@ internal sealed class FullStoreTest
         SetCapacity(_limits.DiskBytes);
     }
 
-    /// <summary>A store with many leases opens on a disk that was filled meanwhile, also if they have expired.</summary>
+    /// <summary>A store with many leases opens on a full disk, also if they have expired.</summary>
     private async Task LeaseAsync()
     {
         var (leases, ttl) = (_random.OneOf("leases", [250, 100]), TimeSpan.FromSeconds(_random.OneOf("TTL", [999, 9])));
