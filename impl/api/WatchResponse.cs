@@ -15,4 +15,7 @@ public sealed partial class WatchResponse
     /// </summary>
     public bool IsProgressNotify =>
         Events.Count == 0 && !Created && !Canceled && CompactRevision == 0 && Snapshot is null;
+
+    /// <summary>The client's position after this response. This assembly can't name its type.</summary>
+    internal object? ClientPosition { get; set; }
 }

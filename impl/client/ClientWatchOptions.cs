@@ -1,3 +1,5 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
 using Google.Protobuf;
 
 namespace Vigil.Client;
@@ -74,7 +76,9 @@ public sealed record ClientWatchOptions
     /// <remarks>
     /// <para>
     /// A saved position overrides all other options that choose where the watch starts. If the store no longer has the
-    /// history of that position, the watch reports a reset.
+    /// history of that position, the watch reports a reset. If the position was saved for another range, namespace or
+    /// filter, the watch begins with a snapshot. Without <see cref="SnapshotFirst"/> or <see cref="Resync"/>, it throws
+    /// an <see cref="InvalidOperationException"/> instead.
     /// </para>
     /// <para>
     /// The watch saves its position when you request the next response. After a crash, the watch therefore delivers the
@@ -83,10 +87,8 @@ public sealed record ClientWatchOptions
     /// begins with the key that is the newest after the restart.
     /// </para>
     /// <para>
-    /// For exactly-once processing, write the revision of each response in the same transaction as your results. Use
-    /// <c>Header.Revision</c> for a snapshot, and the revision of the last event for other responses. Skip any response
-    /// whose revision is not higher than the revision that you wrote. If the store might be reset, never skip a
-    /// snapshot, because its revision can be lower.
+    /// For exactly-once processing, write the <c>Position</c> of each response in the same transaction as your results,
+    /// and return it from <see cref="IWatchCursorStore.LoadAsync"/>.
     /// </para>
     /// </remarks>
     public IWatchCursorStore? CursorStore { get; init; }
@@ -151,6 +153,24 @@ public sealed record ClientWatchOptions
 
     /// <summary>Where a watch from the current revision starts if a later call overtakes it; otherwise null.</summary>
     internal WatchStarts.Start? Start { get; init; }
+
+    /// <summary>The prefix that the client adds to all keys; empty for none.</summary>
+    internal ByteString Namespace { get; init; } = ByteString.Empty;
+
+    /// <summary>A digest of the options that select the events; never 0.</summary>
+    /// <remarks>Saved positions contain the result, so it must not change.</remarks>
+    internal ulong Scope
+    {
+        get
+        {
+            byte[] parts =
+            [
+                .. SHA256.HashData(Namespace.Span), .. SHA256.HashData(Range.Key.Span),
+                .. SHA256.HashData(RangeEnd.Span), Convert.ToByte(NoPut), Convert.ToByte(NoDelete),
+            ];
+            return BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(parts)) | 1;
+        }
+    }
 
     /// <summary>An empty key means the lowest possible key to a watch; a range request would reject it.</summary>
     internal KeySelector Range => new(Key.IsEmpty ? KeySelector.All.Key : Key, RangeEnd);

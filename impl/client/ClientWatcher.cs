@@ -23,6 +23,9 @@ internal sealed class ClientWatcher(
     /// <summary>The number of consecutive streams that broke before the watch was created.</summary>
     private int _failures;
 
+    /// <summary>The revisions that the server watch reads again, to prove that they still have no event.</summary>
+    private (long From, long Until) _quiet;
+
     public long Next => _cursor.Next;
 
     public StoreMark Store { get; private set; } = options.Origin;
@@ -58,11 +61,7 @@ internal sealed class ClientWatcher(
         try
         {
             var watch = _watch ??= await streams.OpenAsync(
-                endpoint,
-                options.ToRequest(_cursor.Next).CreateRequest,
-                options.RequireLeader,
-                _isAlone,
-                cancellationToken);
+                endpoint, PrepareRequest(), options.RequireLeader, _isAlone, cancellationToken);
             if (await watch.ReadAsync() is { } response)
             {
                 if (response is { Created: true, Canceled: false })
@@ -105,6 +104,12 @@ internal sealed class ClientWatcher(
         }
 
         return null;
+    }
+
+    private WatchCreateRequest PrepareRequest()
+    {
+        _quiet = Store.QuietFrom > 0 ? (Store.QuietFrom, _cursor.Next) : default;
+        return options.ToRequest(Store.QuietFrom > 0 ? Store.QuietFrom : _cursor.Next).CreateRequest;
     }
 
     /// <summary>This member may have just failed a probe, so the interruption lasts until it passes one.</summary>
@@ -155,6 +160,15 @@ internal sealed class ClientWatcher(
 
     private bool ShouldDeliver(WatchResponse response)
     {
+        if (response.Canceled && response.CompactRevision > _quiet.From && response.CompactRevision <= _quiet.Until)
+        {
+            // The watch needs none of the compacted revisions, so it checks only the remaining ones.
+            Store = Store with { QuietFrom = response.CompactRevision };
+            Close();
+            _cursor.Resume();
+            return false;
+        }
+
         if (response.Canceled)
         {
             throw response.CompactRevision > 0
@@ -164,9 +178,15 @@ internal sealed class ClientWatcher(
 
         if (!response.Created)
         {
+            if (response.Events is [{ Kv.ModRevision: var first }, ..] && first >= _quiet.From && first < _quiet.Until)
+            {
+                throw new StoreResetException(response.Header, $"it has replaced revision {first}");
+            }
+
             _progress.Answer(response);
+            var next = _cursor.Next;
             var isNews = _cursor.Deliver(response, observer);
-            Store = isNews ? Store.After(response) : Store;
+            Store = isNews ? Store.After(response, next) : Store;
             return isNews;
         }
 

@@ -27,17 +27,34 @@ internal sealed class SavedPosition(IWatchCursorStore cursors, string name)
     public async ValueTask<WatchPosition?> LoadAsync(long startRevision, CancellationToken cancellationToken)
     {
         _last = await cursors.LoadAsync(name, cancellationToken);
+        return _last switch
+        {
+            // Any other position follows a revision that has existed.
+            { NextRevision: var next and > 0 } when _last.Store == default && next != startRevision =>
+                _last with { Store = new StoreMark(ClusterId: 0, next - 1) },
 
-        // Any other position follows a revision that has existed.
-        return _last is { NextRevision: var next and > 0 } && _last.Store == default && next != startRevision
-            ? _last with { Store = new StoreMark(ClusterId: 0, next - 1) }
-            : _last;
+            // Format 2 doesn't say where the quiet revisions begin, but they follow the key.
+            { Scope: 0, Store: { Key.Revision: var seen } store } when seen + 1 < _last.NextRevision =>
+                _last with { Store = store with { QuietFrom = seen + 1 } },
+            _ => _last,
+        };
+    }
+
+    /// <summary>Checks whether a watch can continue from a position. Otherwise, it needs a snapshot.</summary>
+    /// <exception cref="InvalidOperationException">It needs a snapshot, but its options allow none.</exception>
+    public bool Fits(WatchPosition position, ulong scope, bool allowsSnapshot)
+    {
+        var fits = position.Scope == 0 || position.Scope == scope;
+        return fits || allowsSnapshot
+            ? fits
+            : throw new InvalidOperationException(
+                $"The position '{name}' was saved by a watch with another range, namespace or filter, so this watch"
+                + " would miss changes. Set SnapshotFirst or Resync, or use another CursorName.");
     }
 
     /// <summary>Saves a position, unless it is saved already.</summary>
-    public async ValueTask SaveAsync(long next, StoreMark store, CancellationToken cancellationToken)
+    public async ValueTask SaveAsync(WatchPosition position, CancellationToken cancellationToken)
     {
-        var position = new WatchPosition(next) { Store = store };
         if (position != _last)
         {
             await cursors.SaveAsync(name, position, cancellationToken);

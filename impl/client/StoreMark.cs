@@ -15,7 +15,12 @@ namespace Vigil.Client;
 /// <param name="Revision">A revision that the store has reached; 0 if none is known.</param>
 /// <param name="Epoch">The epoch of that revision, or a later epoch of its history; 0 if it has no name.</param>
 /// <param name="Key">The key that was delivered last; null if there is none, or if the epoch makes it needless.</param>
-internal readonly record struct StoreMark(ulong ClusterId, long Revision, long Epoch = 0, SeenKey? Key = null)
+/// <param name="QuietFrom">
+/// The first revision that the watch has passed without an event since its last one. A store that has an event between
+/// that revision and the position was reset. 0 if there is no such revision, or if the epoch makes it needless.
+/// </param>
+internal readonly record struct StoreMark(
+    ulong ClusterId, long Revision, long Epoch = 0, SeenKey? Key = null, long QuietFrom = 0)
 {
     /// <summary>What the response to a unary request proves.</summary>
     public static StoreMark Of(ResponseHeader header) => new(header.ClusterId, header.Revision, header.Epoch);
@@ -33,22 +38,21 @@ internal readonly record struct StoreMark(ulong ClusterId, long Revision, long E
     /// <param name="key">Any key that the user may read.</param>
     public static RangeRequest Probe(ByteString key) => new() { Key = key, CountOnly = true };
 
-    /// <summary>The mark of a watch that has delivered events or progress.</summary>
-    public StoreMark After(WatchResponse response)
+    /// <summary>The mark of a watch that was at the revision <paramref name="next"/>, after a response.</summary>
+    public StoreMark After(WatchResponse response, long next)
     {
         if (response.Events is not [.., var last])
         {
-            return At(response.Header.Revision, response.Header);
+            return AfterQuiet(next, response.Header.Revision, response.Header);
         }
 
         var mark = At(last.Kv.ModRevision, response.Header);
-        return mark.Epoch == 0 ? mark with { Key = SeenKey.Of(last) } : mark;
+        return mark.Epoch == 0 ? mark with { Key = SeenKey.Of(last), QuietFrom = 0 } : mark;
     }
 
-    /// <summary>The mark of a watch that a response has advanced through a revision.</summary>
-    public StoreMark At(long revision, ResponseHeader header) => header.Epoch == 0
-        ? new(header.ClusterId, Math.Max(Revision, header.Revision), Epoch: 0, Key)
-        : new(header.ClusterId, revision, header.Epoch);
+    /// <summary>The mark of a watch that has had no event in a range of revisions, inclusive.</summary>
+    public StoreMark AfterQuiet(long first, long last, ResponseHeader header) =>
+        (QuietFrom == 0 && first <= last ? this with { QuietFrom = first } : this).At(last, header);
 
     /// <summary>The mark of a watch that continues from a revision, in a store that has passed verification.</summary>
     /// <remarks>A watch that is behind keeps its epoch, so it survives the loss of later epochs.</remarks>
@@ -121,6 +125,11 @@ internal readonly record struct StoreMark(ulong ClusterId, long Revision, long E
 
         Task<RangeResponse> ReadLocallyAsync(RangeRequest request) => read(new(request) { Serializable = true });
     }
+
+    /// <summary>The mark of a watch that a response has advanced through a revision.</summary>
+    private StoreMark At(long revision, ResponseHeader header) => header.Epoch == 0
+        ? new(header.ClusterId, Math.Max(Revision, header.Revision), Epoch: 0, Key, QuietFrom)
+        : new(header.ClusterId, revision, header.Epoch);
 
     private async Task<(ResponseHeader Present, StoreResetException? Reset)> ReadAsync(
         ByteString key, Func<RangeRequest, Task<RangeResponse>> read)

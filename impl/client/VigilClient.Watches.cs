@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Client.Merging;
+using Vigil.Client.Namespaces;
 
 namespace Vigil.Client;
 
@@ -66,6 +67,7 @@ public sealed partial class VigilClient
         ClientWatchOptions options, IWatchObserver? observer, CancellationToken cancellationToken)
     {
         options.Check();
+        options = _endpoints is NamespacedEndpoints view ? options with { Namespace = view.Prefix } : options;
         var startsNow = options.FromLastRevision || options is { StartRevision: 0, SnapshotFirst: false };
         var feed = new WatchFeed(
             startsNow ? options with { Start = WatchStarts.Add() } : options,

@@ -20,6 +20,7 @@ internal sealed class WatchFeed(
 {
     private readonly ProgressRequests _progress = new();
     private readonly SavedPosition? _saved = SavedPosition.For(options.CursorStore, options.CursorName);
+    private readonly ulong _scope = options.Scope;
     private bool _wasCreated;
 
     /// <summary>The store to which the start revision of the next source refers.</summary>
@@ -37,19 +38,19 @@ internal sealed class WatchFeed(
             pending?.Dispose();
         }
 
-        var start = await LoadAsync(cancellationToken);
-        if (start > 0)
+        var (start, needsSnapshot) = await LoadAsync(cancellationToken);
+        if (start > 0 || needsSnapshot)
         {
             pending?.Dispose();
         }
 
-        if (start is null && (options.SnapshotFirst || options.FromLastRevision))
+        if (needsSnapshot || (start is null && options.FromLastRevision))
         {
-            var first = options.SnapshotFirst
+            var first = needsSnapshot
                 ? await ReadSnapshotAsync(waitsForServer: false, cancellationToken)
                 : await ReadNewestAsync(cancellationToken);
             (start, _origin) = (first.Header.Revision + 1, StoreMark.OfFirst(first));
-            yield return first;
+            yield return WithPosition(first, start.Value, _origin);
             await SaveAsync(start.Value, _origin, cancellationToken);
         }
 
@@ -79,7 +80,7 @@ internal sealed class WatchFeed(
                     {
                         if (answered > 0 || options.ProgressNotify || !responses.Current.IsProgressNotify)
                         {
-                            yield return responses.Current;
+                            yield return WithPosition(responses.Current, source.Next, source.Store);
                         }
 
                         await SaveAsync(source.Next, source.Store, cancellationToken);
@@ -102,7 +103,7 @@ internal sealed class WatchFeed(
             var snapshot = await ReadSnapshotAsync(waitsForServer: true, cancellationToken);
             start = snapshot.Header.Revision + 1;
             _origin = StoreMark.OfFirst(snapshot);
-            yield return snapshot;
+            yield return WithPosition(snapshot, start.Value, _origin);
             await SaveAsync(start.Value, _origin, cancellationToken);
         }
     }
@@ -170,12 +171,14 @@ internal sealed class WatchFeed(
     }
 
     /// <summary>Returns the saved start, if there is one, and makes its history the origin.</summary>
-    private async ValueTask<long?> LoadAsync(CancellationToken cancellationToken)
+    private async ValueTask<(long? Start, bool NeedsSnapshot)> LoadAsync(CancellationToken cancellationToken)
     {
         if (_saved is not null && await _saved.LoadAsync(options.StartRevision, cancellationToken) is { } position)
         {
             _origin = position.Store.Within(options.Range);
-            return position.NextRevision;
+            return _saved.Fits(position, _scope, allowsSnapshot: options.SnapshotFirst || options.Resync)
+                ? (position.NextRevision, false)
+                : (null, true);
         }
 
         if (_origin.Revision > 0)
@@ -184,10 +187,20 @@ internal sealed class WatchFeed(
             await SaveAsync(options.StartRevision, _origin, cancellationToken);
         }
 
-        return null;
+        return (null, options.SnapshotFirst);
     }
+
+    private WatchResponse WithPosition(WatchResponse response, long next, StoreMark store)
+    {
+        response.ClientPosition = PositionAt(next, store);
+        return response;
+    }
+
+    /// <remarks>A watch with a negative start is rejected by the server, possibly after its confirmation.</remarks>
+    private WatchPosition PositionAt(long next, StoreMark store) =>
+        new(Math.Max(0, next)) { Store = store, Scope = _scope };
 
     /// <summary>Called when the consumer requests the next response, and so has processed the previous one.</summary>
     private ValueTask SaveAsync(long next, StoreMark store, CancellationToken cancellationToken) =>
-        _saved?.SaveAsync(next, store, cancellationToken) ?? ValueTask.CompletedTask;
+        _saved?.SaveAsync(PositionAt(next, store), cancellationToken) ?? ValueTask.CompletedTask;
 }

@@ -1,15 +1,17 @@
 using System.Buffers.Text;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
+using System.Text.Json.Serialization;
 using Google.Protobuf;
 
 namespace Vigil.Client;
 
-/// <summary>Represents where a watch resumes: a revision, and the history that the revision belongs to.</summary>
+/// <summary>Represents where a watch resumes: a revision, its history, and the keys that were watched.</summary>
 /// <remarks>
 /// The text of a position is one line of ASCII characters. On etcd, it contains the name of the last delivered key and
 /// 32 bits of a hash of its value.
 /// </remarks>
+[JsonConverter(typeof(WatchPositionJsonConverter))]
 public sealed record WatchPosition
 {
     /// <summary>Initializes a new instance of the <see cref="WatchPosition"/> class that names no history.</summary>
@@ -28,6 +30,9 @@ public sealed record WatchPosition
     /// <summary>The history; the default value if the position names none.</summary>
     internal StoreMark Store { get; init; }
 
+    /// <summary>The <see cref="ClientWatchOptions.Scope"/> of the watch; 0 if it is unknown.</summary>
+    internal ulong Scope { get; init; }
+
     /// <summary>Converts the result of <see cref="ToString"/>, or a revision number, to a position.</summary>
     /// <exception cref="FormatException">The text is not a position.</exception>
     public static WatchPosition Parse(string text) => TryParse(text, out var position)
@@ -40,6 +45,12 @@ public sealed record WatchPosition
     public static bool TryParse([NotNullWhen(true)] string? text, [NotNullWhen(true)] out WatchPosition? position)
     {
         var fields = text?.Trim().Split(':') ?? [];
+        var (quietFrom, scope) = ((long?)0, (ulong?)0);
+        if (fields is [.. { Length: 4 or 7 } first, var quiet, { Length: 16 } watched])
+        {
+            (fields, quietFrom, scope) = (first, ParseNumber(quiet), ParseHex(watched));
+        }
+
         var store = fields switch
         {
             [_] => (StoreMark?)new StoreMark(),
@@ -49,7 +60,9 @@ public sealed record WatchPosition
                 mark with { Key = seen },
             _ => null,
         };
-        position = store is { } named && ParseNumber(fields[0]) is { } next ? new(next) { Store = named } : null;
+        position = (store, quietFrom, scope) is ({ } named, { } from, { } keys) && ParseNumber(fields[0]) is { } next
+            ? new(next) { Store = named with { QuietFrom = from }, Scope = keys }
+            : null;
         return position is not null;
     }
 
@@ -60,9 +73,11 @@ public sealed record WatchPosition
         var key = Store.Key is { } seen
             ? string.Create(invariant, $":{Base64Url.EncodeToString(seen.Key.Span)}:{seen.Revision}:{seen.Digest:x8}")
             : "";
-        return Store == default
+        var scope = Scope == 0 ? "" : string.Create(invariant, $":{Store.QuietFrom}:{Scope:x16}");
+        return Store == default && Scope == 0
             ? NextRevision.ToString(invariant)
-            : string.Create(invariant, $"{NextRevision}:{Store.ClusterId:x}:{Store.Revision}:{Store.Epoch:x16}{key}");
+            : string.Create(
+                invariant, $"{NextRevision}:{Store.ClusterId:x}:{Store.Revision}:{Store.Epoch:x16}{key}{scope}");
     }
 
     private static StoreMark? ParseMark(string cluster, string revision, string epoch) =>

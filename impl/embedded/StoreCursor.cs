@@ -5,7 +5,7 @@ using Vigil.Seams;
 namespace Vigil.Embedded;
 
 /// <summary>Loads, verifies and saves the position of a watch of a store in this process. Not thread-safe.</summary>
-internal sealed class StoreCursor(StoreEngine engine, StoreWatchOptions options, SavedPosition saved)
+internal sealed class StoreCursor(StoreEngine engine, StoreWatchOptions options, SavedPosition saved, ulong scope)
 {
     /// <summary>How often the position of a watch without events advances.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
@@ -13,8 +13,17 @@ internal sealed class StoreCursor(StoreEngine engine, StoreWatchOptions options,
     private long _next;
 
     /// <summary>Returns null for a watch without a cursor store.</summary>
-    public static StoreCursor? For(StoreEngine engine, StoreWatchOptions options) =>
-        SavedPosition.For(options.CursorStore, options.CursorName) is { } saved ? new(engine, options, saved) : null;
+    public static StoreCursor? For(StoreEngine engine, StoreWatchOptions options, ulong scope) =>
+        SavedPosition.For(options.CursorStore, options.CursorName) is { } saved
+            ? new(engine, options, saved, scope)
+            : null;
+
+    /// <summary>The position of a watch that has delivered everything before a revision.</summary>
+    public static WatchPosition PositionAt(StoreEngine engine, long next, ulong scope)
+    {
+        var reached = engine.Member.Header(Math.Min(next - 1, engine.Store.CurrentRevision));
+        return new(next) { Store = StoreMark.Of(reached), Scope = scope };
+    }
 
     /// <summary>Returns the revision from which the watch continues; null if it must begin with a snapshot.</summary>
     /// <param name="start">The result if no position is saved.</param>
@@ -25,6 +34,11 @@ internal sealed class StoreCursor(StoreEngine engine, StoreWatchOptions options,
         if (await saved.LoadAsync(options.StartRevision, cancellationToken) is not { NextRevision: > 0 } position)
         {
             return start;
+        }
+
+        if (!saved.Fits(position, scope, allowsSnapshot: options.SnapshotFirst || options.Resync))
+        {
+            return null;
         }
 
         engine.ThrowIfEnded(cancellationToken);
@@ -43,8 +57,7 @@ internal sealed class StoreCursor(StoreEngine engine, StoreWatchOptions options,
     public ValueTask SaveAsync(long next, CancellationToken cancellationToken)
     {
         _next = next;
-        var reached = engine.Member.Header(Math.Min(next - 1, engine.Store.CurrentRevision));
-        return saved.SaveAsync(next, StoreMark.Of(reached), cancellationToken);
+        return saved.SaveAsync(PositionAt(engine, next, scope), cancellationToken);
     }
 
     /// <summary>Waits until a stream has work, or until the position has advanced after an interval.</summary>

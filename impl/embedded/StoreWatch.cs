@@ -48,7 +48,8 @@ internal sealed class StoreWatch : IStoreWatch
     public async IAsyncEnumerable<StoreWatchResponse> ReadResponsesAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var cursor = StoreCursor.For(_engine, _options);
+        var scope = _options.ForClient().Scope;
+        var cursor = StoreCursor.For(_engine, _options, scope);
         long? start = _options.SnapshotFirst ? null : _start;
         start = cursor is null ? start : await cursor.ResumeAsync(start, cancellationToken);
         using var held = new HeldResult(_engine);
@@ -59,7 +60,10 @@ internal sealed class StoreWatch : IStoreWatch
             using var stream = Open(next, held);
             if (snapshot is not null)
             {
-                yield return new StoreWatchResponse(snapshot);
+                yield return new StoreWatchResponse(snapshot)
+                {
+                    Position = StoreCursor.PositionAt(_engine, next, scope),
+                };
 
                 // The iterator would otherwise keep the whole range in memory.
                 snapshot = null;
@@ -82,9 +86,12 @@ internal sealed class StoreWatch : IStoreWatch
                 }
                 else if (response.Kind == WatchResponseKind.Events)
                 {
-                    var events = new StoreWatchResponse(Event.Detach(response.Events.Span));
+                    next = response.Events.Span[^1].Kv.ModRevision + 1;
+                    var events = new StoreWatchResponse(Event.Detach(response.Events.Span))
+                    {
+                        Position = StoreCursor.PositionAt(_engine, next, scope),
+                    };
                     stream.ReturnBorrowed();
-                    next = events.Revision + 1;
                     yield return events;
                     await (cursor?.SaveAsync(next, cancellationToken) ?? ValueTask.CompletedTask);
                 }

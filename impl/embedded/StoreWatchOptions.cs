@@ -1,5 +1,6 @@
 using Vigil.Client;
 using Vigil.Core;
+using Vigil.Replica;
 
 namespace Vigil.Embedded;
 
@@ -42,7 +43,9 @@ public sealed record StoreWatchOptions
     /// <remarks>
     /// <para>
     /// A saved position overrides <see cref="StartRevision"/> and <see cref="SnapshotFirst"/>. If the store no longer
-    /// has the history of that position, the watch reports a reset.
+    /// has the history of that position, the watch reports a reset. If the position was saved for another range or
+    /// filter, the watch begins with a snapshot. Without <see cref="SnapshotFirst"/> or <see cref="Resync"/>, it throws
+    /// an <see cref="InvalidOperationException"/> instead.
     /// </para>
     /// <para>
     /// The watch saves its position when you request the next response. After a crash, it therefore delivers the
@@ -67,6 +70,21 @@ public sealed record StoreWatchOptions
     /// Creates options that watch every key in <paramref name="range"/>. A string selects a single key.
     /// </summary>
     public static StoreWatchOptions For(KeyRange range) => new() { Range = range };
+
+    /// <summary>The same options for a watch of a client.</summary>
+    internal ClientWatchOptions ForClient() => new()
+    {
+        Key = Range.Key.ToWire(),
+        RangeEnd = Range.End.ToWire(),
+        StartRevision = StartRevision,
+        SnapshotFirst = SnapshotFirst,
+        Resync = Resync,
+        CursorStore = CursorStore,
+        CursorName = CursorName,
+        PrevKv = PrevKv,
+        NoPut = NoPut,
+        NoDelete = NoDelete,
+    };
 
     /// <summary>The exception of a watch with these options that needs compacted history.</summary>
     internal WatchCompactedException CompactedAt(long revision, Exception? cause = null) => new(

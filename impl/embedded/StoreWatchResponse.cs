@@ -1,3 +1,4 @@
+using Vigil.Client;
 using Vigil.Core;
 
 namespace Vigil.Embedded;
@@ -34,6 +35,16 @@ public sealed class StoreWatchResponse
     public RangeResult? Snapshot { get; }
 
     /// <summary>Gets the last revision that this response covers.</summary>
-    /// <remarks>To resume after this response, start a watch at this revision + 1.</remarks>
     public long Revision => Snapshot?.Revision ?? Events[^1].Kv.ModRevision;
+
+    /// <summary>Gets the position from which a watch continues after this response.</summary>
+    /// <remarks>
+    /// For exactly-once processing, write it in the same transaction as your results, and return it from
+    /// <see cref="IWatchCursorStore.LoadAsync"/>. A response that you create has a position that names no history.
+    /// </remarks>
+    public WatchPosition Position
+    {
+        get => field ?? new(Revision + 1);
+        init;
+    }
 }

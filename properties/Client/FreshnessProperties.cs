@@ -17,6 +17,9 @@ public sealed class FreshnessProperties
         MustReachBothOutcomes(SuiteCatalog.Freshness.Check(200, "Reset"));
 
     [Fact]
+    public void Progress_hides_no_reset_of_etcd() => SuiteCatalog.Freshness.Check(100, "QuietReset");
+
+    [Fact]
     public void A_lagging_member_or_a_future_start_revision_is_not_a_reset() =>
         SuiteCatalog.Freshness.Check(15, "Lag");
 

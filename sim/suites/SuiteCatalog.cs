@@ -174,6 +174,7 @@ internal static class SuiteCatalog
             ["Lag"] = FreshnessTest.LagAsync,
             ["Partition"] = FreshnessTest.PartitionAsync,
             ["Reset"] = FreshnessTest.ResetAsync,
+            ["QuietReset"] = QuietResetTest.RunAsync,
         },
     };
 

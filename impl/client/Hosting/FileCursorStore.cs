@@ -14,10 +14,10 @@ namespace Vigil.Client.Hosting;
 /// </remarks>
 public sealed class FileCursorStore : IWatchCursorStore
 {
-    private const string Header = "vigil watch cursor 2";
+    private const string Header = "vigil watch cursor 3";
 
-    /// <summary>The header of the format whose position is only a revision.</summary>
-    private const string FirstHeader = "vigil watch cursor 1";
+    /// <summary>The headers of all formats. A position of format 1 is a revision, and format 2 names no keys.</summary>
+    private static readonly string[] Headers = ["vigil watch cursor 1", "vigil watch cursor 2", Header];
 
     private readonly string _directory;
 
@@ -59,7 +59,8 @@ public sealed class FileCursorStore : IWatchCursorStore
         }
 
         var lines = await File.ReadAllLinesAsync(path, cancellationToken);
-        return lines is [Header or FirstHeader, var text] && WatchPosition.TryParse(text, out var position)
+        return lines is [var header, var text] && Headers.Contains(header)
+            && WatchPosition.TryParse(text, out var position)
             ? position
             : throw new InvalidDataException(
                 $"{path} is not a watch cursor file: it should have the line '{Header}' and a position. Restore the"

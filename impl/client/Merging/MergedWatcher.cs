@@ -119,7 +119,7 @@ internal sealed class MergedWatcher(
                     if (subscription is { Header: { } header } && subscription.Next > Next)
                     {
                         // The filters have removed the last events.
-                        (Next, Store) = (subscription.Next, Store.At(subscription.Next - 1, header));
+                        (Next, Store) = (subscription.Next, Store.AfterQuiet(Next, subscription.Next - 1, header));
                     }
 
                     yield break;
@@ -135,7 +135,7 @@ internal sealed class MergedWatcher(
                     continue;
                 }
 
-                (Next, Store) = (After(response), Store.After(response));
+                (Next, Store) = (After(response), Store.After(response, Next));
                 _progress.Answer(response);
                 yield return response;
             }
@@ -169,7 +169,9 @@ internal sealed class MergedWatcher(
                 yield return response;
             }
 
-            if (hub.TryJoin(options, Next) is { } joined)
+            // Only a later response proves that the quiet revisions still have no event.
+            var isVerified = !response.Created || Store.QuietFrom == 0;
+            if (isVerified && hub.TryJoin(options with { Origin = Store }, Next) is { } joined)
             {
                 Join(joined.Watch, joined.Subscription);
                 yield break;

@@ -82,19 +82,21 @@ internal sealed class SharedWatch : IWatchHealth
     /// <inheritdoc/>
     /// <remarks>
     /// The server watch has verified only its own position. A consumer that is further ahead may have lost its position
-    /// in a reset, so it must verify that position on a server watch of its own.
+    /// in a reset, so it must verify that position on a server watch of its own. So must a consumer whose quiet
+    /// revisions begin before those that the server watch reads again.
     /// </remarks>
     public void Connected()
     {
-        List<Subscription> ahead;
+        var start = _source.Store.QuietFrom > 0 ? _source.Store.QuietFrom : Next;
+        List<Subscription> unverified;
         lock (_gate)
         {
-            ahead = _subscriptions.FindAll(subscription => subscription.Next > Next);
-            ahead.ForEach(static subscription => subscription.IsOver = true);
-            _subscriptions.RemoveAll(ahead.Contains);
+            unverified = _subscriptions.FindAll(one => one.Next > Next || (one.QuietFrom > 0 && one.QuietFrom < start));
+            unverified.ForEach(static subscription => subscription.IsOver = true);
+            _subscriptions.RemoveAll(unverified.Contains);
         }
 
-        ahead.ForEach(static subscription => subscription.Wake());
+        unverified.ForEach(static subscription => subscription.Wake());
         ListHealth().ForEach(static health => health.Connected());
     }
 

@@ -21,6 +21,9 @@ internal sealed class Subscription(ClientWatchOptions wanted, long from, VigilCl
     /// <summary>The header of the response that has last advanced <see cref="Next"/>; null if none has.</summary>
     public ResponseHeader? Header { get; private set; }
 
+    /// <summary>The consumer's <see cref="StoreMark.QuietFrom"/> when it joined.</summary>
+    public long QuietFrom => wanted.Origin.QuietFrom;
+
     /// <summary>See <see cref="ClientWatchOptions.Health"/>.</summary>
     public IWatchHealth? Health => wanted.Health;
 

@@ -54,7 +54,8 @@ internal sealed class WatchHub(
     {
         lock (_gate)
         {
-            if (TryJoin(wanted, next) is { } joined)
+            // A server watch must first read the caller's quiet revisions again.
+            if (wanted.Origin.QuietFrom == 0 && TryJoin(wanted, next) is { } joined)
             {
                 return joined;
             }

@@ -11,6 +11,10 @@ internal sealed class NamespacedEndpoints(IEndpoints servers, ByteString prefix)
     private readonly NamespaceKeys _keys = new(prefix);
     private readonly ConditionalWeakTable<Endpoint, Endpoint> _views = [];
 
+    /// <summary>The prefix of the keys on the server, which includes that of an outer namespace.</summary>
+    public ByteString Prefix { get; } =
+        servers is NamespacedEndpoints outer ? ByteString.CopyFrom([.. outer.Prefix, .. prefix]) : prefix;
+
     public int Count => servers.Count;
 
     public Endpoint Take() => _views.GetValue(

@@ -1,3 +1,4 @@
+using Vigil.Client;
 using Vigil.Core;
 using Vigil.Replica;
 
@@ -21,14 +22,14 @@ internal static class RemoteResults
     {
         if (response.Snapshot is { } snapshot)
         {
-            return new StoreWatchResponse(snapshot.ToResult());
+            return new StoreWatchResponse(snapshot.ToResult()) { Position = response.Position };
         }
 
         // The protocol has no sub-revisions, so the delivered events of each revision are numbered.
         var events = response.Events
             .GroupBy(static change => change.Kv.ModRevision)
             .SelectMany(static revision => revision.Select(ToEvent));
-        return new StoreWatchResponse([.. events]);
+        return new StoreWatchResponse([.. events]) { Position = response.Position };
     }
 
     private static OpResult ToResult(Api.ResponseOp response, long revision) => response switch

@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using Grpc.Core;
 using Vigil.Client;
 using Vigil.Core;
-using Vigil.Replica;
 
 namespace Vigil.Embedded.Remote;
 
@@ -40,21 +39,9 @@ internal sealed class RemoteWatch : IStoreWatch
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var start = _start is null ? null : await _start.ReadAsync(cancellationToken);
-        var options = new ClientWatchOptions
-        {
-            Key = _options.Range.Key.ToWire(),
-            RangeEnd = _options.Range.End.ToWire(),
-            StartRevision = start is null ? _options.StartRevision : start.Revision + 1,
-            Origin = start is null ? default : StoreMark.Of(start),
-            SnapshotFirst = _options.SnapshotFirst,
-            Resync = _options.Resync,
-            CursorStore = _options.CursorStore,
-            CursorName = _options.CursorName,
-            PrevKv = _options.PrevKv,
-            NoPut = _options.NoPut,
-            NoDelete = _options.NoDelete,
-            Fragment = true,
-        };
+        var options = start is null
+            ? _options.ForClient()
+            : _options.ForClient() with { StartRevision = start.Revision + 1, Origin = StoreMark.Of(start) };
         await using var responses =
             _connection.Client.WatchAsync(options, cancellationToken).GetAsyncEnumerator(cancellationToken);
         while (await MoveNextAsync(responses, options.Range, cancellationToken))

@@ -19,7 +19,11 @@ internal sealed class EmbeddedHistories(SimWorld world, WorkloadRandom random) :
 
     private VigilStore Store => _app.Store ?? throw new InvalidOperationException("The store is not open.");
 
-    public Task StartAsync() => _app.StartAsync(static _ => { });
+    public Task StartAsync(TimeSpan clockLead)
+    {
+        _app.ClockLag = -clockLead;
+        return _app.StartAsync(static _ => { });
+    }
 
     public Task CallAsync(Func<VigilStore, Task> call) => Process.Spawn("call", () => call(Store));
 
@@ -33,11 +37,11 @@ internal sealed class EmbeddedHistories(SimWorld world, WorkloadRandom random) :
         // The consumers use no network.
     }
 
-    public async Task<Func<Task>> BackUpAsync()
+    public async Task<Func<long, Task>> BackUpAsync()
     {
         var backup = new DiskImage(EmbeddedApp.Name);
         await Process.Spawn("backup", () => _app.BackUpAsync(backup));
-        return () => ReopenAsync(backup.Copy());
+        return _ => ReopenAsync(backup.Copy());
     }
 
     public Func<Task> Copy()
@@ -61,6 +65,6 @@ internal sealed class EmbeddedHistories(SimWorld world, WorkloadRandom random) :
         world.Log(EmbeddedApp.Name, _app.IsStopping ? "stops, and starts again" : "loses power, and starts again");
         _app.Crash();
         _app.Disk = disk;
-        await StartAsync();
+        await _app.StartAsync(static _ => { });
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json;
 using Vigil.Client;
 using Vigil.Core;
 using Vigil.Embedded;
@@ -24,13 +25,22 @@ internal enum FollowerKind
 internal sealed class HistoryConsumer(SimWorld world, string name, FollowerKind kind) : IWatchCursorStore
 {
     private View? _view;
-    private (WatchPosition Position, View? View)? _saved;
+    private (WatchPosition? Position, View? View)? _saved;
     private (SimProcess Process, CancellationTokenSource Stop, Task Task)? _running;
 
     public FollowerKind Kind => kind;
 
     /// <summary>Whether it lets the watch start again by itself, instead of handling the exception.</summary>
     public bool Resyncs { get; init; }
+
+    /// <summary>Whether it saves its position as JSON, instead of as text.</summary>
+    public bool SavesJson { get; init; }
+
+    /// <summary>Whether it saves the position of each response together with its results.</summary>
+    public bool SavesResponses { get; init; }
+
+    /// <summary>The prefix that it watches. An earlier version of a program may have watched fewer keys.</summary>
+    public string Prefix { get; set; } = HistoryPoint.Watched;
 
     /// <summary>The time that it takes to process a response.</summary>
     public TimeSpan Pause { get; init; }
@@ -96,7 +106,7 @@ internal sealed class HistoryConsumer(SimWorld world, string name, FollowerKind 
     /// <summary>Follows the watched keys with a watch of a store, until an error or the cancellation.</summary>
     public async Task FollowStoreAsync(VigilStore store, TimeProvider time, CancellationToken stop)
     {
-        var options = StoreWatchOptions.For(KeyRange.Prefix(HistoryPoint.Watched)) with { Resync = Resyncs };
+        var options = StoreWatchOptions.For(KeyRange.Prefix(Prefix)) with { Resync = Resyncs };
         options = kind == FollowerKind.BareRevision
             ? options with { SnapshotFirst = Revision is null, StartRevision = Revision + 1 ?? 0 }
             : options with { SnapshotFirst = true, CursorStore = this, CursorName = "position" };
@@ -114,7 +124,7 @@ internal sealed class HistoryConsumer(SimWorld world, string name, FollowerKind 
                 OnEvent(new KeyChange(change.Kv.ModRevision, $"{change.Kv.Key}", value));
             }
 
-            await ProcessAsync(time, stop);
+            await ProcessAsync(response.Position, time, stop);
         }
     }
 
@@ -125,7 +135,11 @@ internal sealed class HistoryConsumer(SimWorld world, string name, FollowerKind 
     }
 
     /// <summary>Waits while it processes a response.</summary>
-    public Task ProcessAsync(TimeProvider time, CancellationToken stop) => Task.Delay(Pause, time, stop);
+    public async Task ProcessAsync(WatchPosition position, TimeProvider time, CancellationToken stop)
+    {
+        await (SavesResponses ? SaveAsync("position", position, stop) : ValueTask.CompletedTask);
+        await Task.Delay(Pause, time, stop);
+    }
 
     /// <summary>Says how its knowledge differs from a history; null if it has exactly that history.</summary>
     public string? FindDifference(HistoryPoint present)
@@ -152,7 +166,10 @@ internal sealed class HistoryConsumer(SimWorld world, string name, FollowerKind 
 
     public ValueTask SaveAsync(string name, WatchPosition position, CancellationToken cancellationToken)
     {
-        _saved = (WatchPosition.Parse(position.ToString()), _view);
+        var copy = SavesJson
+            ? JsonSerializer.Deserialize<WatchPosition>(JsonSerializer.Serialize(position))
+            : WatchPosition.Parse(position.ToString());
+        _saved = (copy, _view);
         return ValueTask.CompletedTask;
     }
 

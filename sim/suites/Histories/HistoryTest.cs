@@ -1,3 +1,4 @@
+using Vigil.Client;
 using Vigil.Core;
 using Vigil.Embedded;
 using Vigil.Sim.Harness;
@@ -61,15 +62,23 @@ internal sealed class HistoryTest(SimWorld world, WorkloadRandom random, IHistor
 
     private async Task RunRoundsAsync()
     {
-        await host.StartAsync();
+        // The simulation begins in the year 2000.
+        await host.StartAsync(TimeSpan.FromDays(365 * random.OneOf("years", [27, 56])));
         await WriteAsync(least: 1);
         foreach (var index in world.Repeat("consumer", 1 + random.Below("consumers", 3)))
         {
             _consumers.Add(new HistoryConsumer(world, $"consumer {index}", random.OneOf("kind", host.Kinds))
             {
                 Resyncs = random.Chance("resyncs", 50),
+                SavesJson = random.Chance("saves JSON", 50),
+                SavesResponses = random.Chance("saves responses", 50),
                 Pause = TimeSpan.FromMilliseconds(random.OneOf("pause", [0, 0, 300])),
             });
+        }
+
+        foreach (var consumer in _consumers.Where(static one => one.Kind != FollowerKind.BareRevision))
+        {
+            await (random.Chance("has watched fewer keys", 20) ? WatchFewerKeysAsync(consumer) : Task.CompletedTask);
         }
 
         StartConsumers(percent: 100);
@@ -101,6 +110,16 @@ internal sealed class HistoryTest(SimWorld world, WorkloadRandom random, IHistor
 
         StartConsumers(percent: 100);
         await CheckConsumersAsync(wasReplaced: false);
+    }
+
+    /// <summary>Leaves the consumer with the position of another range, from which it must not continue.</summary>
+    private async Task WatchFewerKeysAsync(HistoryConsumer consumer)
+    {
+        consumer.Prefix = $"{HistoryPoint.Watched}a";
+        consumer.Start(host);
+        await world.Delay(TimeSpan.FromSeconds(2));
+        await consumer.StopAsync();
+        (consumer.Prefix, consumer.MayStartAgain) = (HistoryPoint.Watched, true);
     }
 
     private void StartConsumers(int percent)
@@ -154,9 +173,21 @@ internal sealed class HistoryTest(SimWorld world, WorkloadRandom random, IHistor
     {
         // Every member must have applied the writes.
         await world.Delay(TimeSpan.FromSeconds(1));
-        _replacements.Add(random.Chance("backs up", 50)
-            ? new("restores the backup", await host.BackUpAsync(), _present, _compacted, Skips: true)
-            : new("copies back the directory", host.Copy(), _present, _compacted, Skips: false));
+        if (!random.Chance("backs up", 50))
+        {
+            _replacements.Add(new("copies back the directory", host.Copy(), _present, _compacted, Skips: false));
+            return;
+        }
+
+        var restore = await host.BackUpAsync();
+        _replacements.Add(new("restores the backup", () => restore(0), _present, _compacted, Skips: true));
+        if (host is ServerHistories)
+        {
+            // The larger bump would put a store that has just skipped revisions ahead of its clock.
+            var bump = _present.Revision < 1000 ? 1_000_000_000 : 1000;
+            var bumped = _present.At(_present.Revision + bump);
+            _replacements.Add(new("restores with a bump", () => restore(bump), bumped, bumped.Revision, Skips: true));
+        }
     }
 
     /// <returns>Whether the store may have lost writes.</returns>
@@ -231,8 +262,13 @@ internal sealed class HistoryTest(SimWorld world, WorkloadRandom random, IHistor
             var revision = (await store.GetAsync("other")).Revision;
             world.Check(revision >= replacement.Point.Revision, $"The store continues at revision {revision}.");
             Advance(revision == replacement.Point.Revision ? replacement.Point : replacement.Point.At(revision));
-            if (replacement.Skips && revision > highest)
+            if (replacement.Skips)
             {
+                if (revision <= highest)
+                {
+                    world.Fail(PresentHistory, $"The revision goes back from {highest} to {revision}.");
+                }
+
                 await CheckRejectedAsync(store, replacement.Point.Revision + 1);
             }
         });
@@ -280,6 +316,16 @@ internal sealed class HistoryTest(SimWorld world, WorkloadRandom random, IHistor
         catch (StoreException e) when (e.Error == StoreError.Compacted)
         {
             // The documented result.
+        }
+
+        try
+        {
+            await store.WatchAsync(StoreWatchOptions.For("other") with { StartRevision = skipped + 1 }).FirstAsync();
+            world.Fail(PresentHistory, $"A watch continues after the skipped revision {skipped}.");
+        }
+        catch (WatchCompactedException)
+        {
+            world.Check(store.CompactRevision <= _compacted, "A skip is reported as the compaction revision.");
         }
     }
 

@@ -12,8 +12,8 @@ internal interface IHistoryHost
     /// <summary>The process in which consumers run. It may end at each fault.</summary>
     SimProcess Process { get; }
 
-    /// <summary>Starts an empty store.</summary>
-    Task StartAsync();
+    /// <summary>Starts an empty store. The wall clocks of its later processes are ahead of the simulation's.</summary>
+    Task StartAsync(TimeSpan clockLead);
 
     /// <summary>Makes calls that no fault affects.</summary>
     Task CallAsync(Func<VigilStore, Task> call);
@@ -27,8 +27,8 @@ internal interface IHistoryHost
     /// <summary>Keeps consumers from reaching the store, if they use a network.</summary>
     void Disconnect(bool isDisconnected);
 
-    /// <summary>Saves a backup, and returns the fault that restores it.</summary>
-    Task<Func<Task>> BackUpAsync();
+    /// <summary>Saves a backup, and returns the fault that restores it with a <c>--bump-revision</c>, or 0.</summary>
+    Task<Func<long, Task>> BackUpAsync();
 
     /// <summary>Copies the directories of the running store, and returns the fault that copies them back.</summary>
     Func<Task> Copy();

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Client;
@@ -58,7 +59,7 @@ internal sealed class ServerFollowers(SimProcess process, CallInvoker[] members,
 
     private async Task FollowClientAsync(HistoryConsumer consumer, CancellationToken stop)
     {
-        var options = ClientWatchOptions.For(Range) with
+        var options = ClientWatchOptions.For(KeySelector.Prefix(consumer.Prefix)) with
         {
             SnapshotFirst = true,
             Resync = consumer.Resyncs,
@@ -73,7 +74,7 @@ internal sealed class ServerFollowers(SimProcess process, CallInvoker[] members,
             }
 
             Deliver(consumer, response);
-            await consumer.ProcessAsync(process.Clock, stop);
+            await consumer.ProcessAsync(response.Position, process.Clock, stop);
         }
     }
 
@@ -107,7 +108,11 @@ internal sealed class ServerFollowers(SimProcess process, CallInvoker[] members,
     private static async Task WatchRawAsync(HistoryConsumer consumer, CallInvoker member, long start, CallOptions call)
     {
         using var watch = new Watch.WatchClient(member).Watch(call);
-        var create = new WatchCreateRequest { Key = Range.Key, RangeEnd = Range.RangeEnd, StartRevision = start };
+
+        // Lua writes numbers with 14 significant digits.
+        var invariant = CultureInfo.InvariantCulture;
+        var sent = (long)double.Parse(start.ToString("g14", invariant), invariant);
+        var create = new WatchCreateRequest { Key = Range.Key, RangeEnd = Range.RangeEnd, StartRevision = sent };
         await watch.RequestStream.WriteAsync(new WatchRequest { CreateRequest = create }, call.CancellationToken);
         while (await watch.ResponseStream.MoveNext(call.CancellationToken))
         {

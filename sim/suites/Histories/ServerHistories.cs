@@ -50,7 +50,11 @@ internal sealed class ServerHistories : IHistoryHost
     /// <summary>Whether the other members have a majority without a survivor.</summary>
     public bool CanForce => _living.Count > 2;
 
-    public Task StartAsync() => WaitForLeaderAsync();
+    public Task StartAsync(TimeSpan clockLead)
+    {
+        _living.ForEach(member => member.ClockLag = -clockLead);
+        return WaitForLeaderAsync();
+    }
 
     public async Task CallAsync(Func<VigilStore, Task> call)
     {
@@ -71,13 +75,13 @@ internal sealed class ServerHistories : IHistoryHost
         }
     }
 
-    public async Task<Func<Task>> BackUpAsync()
+    public async Task<Func<long, Task>> BackUpAsync()
     {
         await using var client = NewClient(_living);
         byte[] file = [.. (await client.SnapshotAsync().ToListAsync()).SelectMany(static part => part.Blob)];
         var backup = Backup.Read(
             (at, bytes) => [file.AsMemory((int)at, (int)bytes)], file.Length - SHA256.HashSizeInBytes, file.Length);
-        return () => RestoreAsync(backup);
+        return bump => RestoreAsync(backup, bump);
     }
 
     public Func<Task> Copy()
@@ -142,7 +146,7 @@ internal sealed class ServerHistories : IHistoryHost
         await WaitForLeaderAsync();
     }
 
-    private async Task RestoreAsync(Backup backup)
+    private async Task RestoreAsync(Backup backup, long bump)
     {
         var founders = string.Join(',', _cluster.Names.Select(static name => $"{name}={MemberConnector.UrlOf(name)}"));
         var initial = InitialCluster.Parse(founders, SimCluster.Token);
@@ -150,8 +154,8 @@ internal sealed class ServerHistories : IHistoryHost
         foreach (var member in _cluster.Members)
         {
             var (disk, own) = (new DiskImage(member.Name), initial.Members.Single(one => one.Name == member.Name));
-            await backup.RestoreAsync(new SimDisk(_world.Test, disk), initial, own, bump: 0, mayHaveLostWrites: true);
-            members.Add((member, member.Identity with { ClusterId = backup.ClusterIdOf(initial, bump: 0) }, disk));
+            await backup.RestoreAsync(new SimDisk(_world.Test, disk), initial, own, bump, mayHaveLostWrites: true);
+            members.Add((member, member.Identity with { ClusterId = backup.ClusterIdOf(initial, bump) }, disk));
         }
 
         await ReplaceAsync(members);

@@ -48,7 +48,8 @@ internal sealed class FreshnessTest
     /// <summary>Runs one execution with any of the faults.</summary>
     public static Task RunAsync(SimWorld world) => world.Choose("fault", 8) switch
     {
-        < 5 => ResetAsync(world),
+        < 4 => ResetAsync(world),
+        4 => QuietResetTest.RunAsync(world),
         < 7 => PartitionAsync(world),
         _ => LagAsync(world),
     };

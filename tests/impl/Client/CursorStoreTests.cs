@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Vigil.Client;
 using Vigil.Client.Hosting;
 using Xunit;
@@ -29,16 +30,44 @@ public sealed class CursorStoreTests : IDisposable
     [InlineData("21")]
     [InlineData("21:cdf818194e3a8c32:20:5a3f00000000beef")]
     [InlineData("21:cdf818194e3a8c32:25:0000000000000000:b3JkZXJzL_8:20:0badf00d")]
+    [InlineData("21:cdf818194e3a8c32:20:5a3f00000000beef:0:0123456789abcdef")]
+    [InlineData("21:cdf818194e3a8c32:25:0000000000000000:b3JkZXJzL_8:17:0badf00d:18:0123456789abcdef")]
     public async Task The_text_of_a_position_is_kept(string text)
     {
         var store = new FileCursorStore(_directory);
         await store.SaveAsync("a", WatchPosition.Parse($" {text}\r\n"), default);
 
         var lines = await File.ReadAllLinesAsync(Path.Combine(_directory, "a.cursor"));
-        Assert.Equal(["vigil watch cursor 2", text], lines);
+        Assert.Equal(["vigil watch cursor 3", text], lines);
         Assert.Equal(WatchPosition.Parse(text), await store.LoadAsync("a", default));
         Assert.Equal(21, WatchPosition.Parse(text).NextRevision);
+        Assert.Equal($"\"{text}\"", JsonSerializer.Serialize(JsonSerializer.Deserialize<WatchPosition>($"\"{text}\"")));
     }
+
+    [Theory]
+    [InlineData("""{"NextRevision":3}""")]
+    [InlineData("""{ "next_revision": "3" }""")]
+    public void A_position_that_was_saved_as_a_JSON_object_is_read(string json) =>
+        Assert.Equal(new(3), JsonSerializer.Deserialize<WatchPosition>(json));
+
+    [Theory]
+    [InlineData("{}")]
+    [InlineData("\"3:1\"")]
+    public void Other_JSON_is_no_position(string json) =>
+        Assert.Throws<JsonException>(() => JsonSerializer.Deserialize<WatchPosition>(json));
+
+    [Fact]
+    public async Task The_quiet_revisions_of_a_position_of_format_2_follow_its_key()
+    {
+        var store = new MemoryCursorStore();
+        await store.SaveAsync("a", WatchPosition.Parse("21:1:20:0000000000000000:YQ:7:0badf00d"), default);
+        Assert.Equal(8, (await new SavedPosition(store, "a").LoadAsync(0, default))?.Store.QuietFrom);
+    }
+
+    /// <summary>Saved positions contain the digest.</summary>
+    [Fact]
+    public void The_digest_of_the_watched_keys_does_not_change() =>
+        Assert.Equal(0x1c1d2be2656106fdUL, ClientWatchOptions.For(KeySelector.Prefix("orders/")).Scope);
 
     [Fact]
     public async Task Each_name_has_its_own_position()
@@ -61,7 +90,8 @@ public sealed class CursorStoreTests : IDisposable
     [InlineData("vigil watch cursor 1\n-7\n")]
     [InlineData("vigil watch cursor 2\n7:1:6\n")]
     [InlineData("vigil watch cursor 2\n7:1:6:0123\n")]
-    [InlineData("vigil watch cursor 3\n7\n")]
+    [InlineData("vigil watch cursor 3\n7:1:6:0123456789abcdef:0:0123\n")]
+    [InlineData("vigil watch cursor 4\n7\n")]
     public async Task A_corrupt_position_file_is_refused_instead_of_ignored(string text)
     {
         var path = Path.Combine(_directory, "a.cursor");

@@ -47,4 +47,37 @@ public sealed class KeptPositionTests : IDisposable
             break;
         }
     }
+
+    [Fact]
+    public async Task A_position_holds_only_for_its_range_namespace_and_filters()
+    {
+        using var timeout = new CancellationTokenSource(Hang.Timeout);
+        await using var host = await VigilHost.StartForTestAsync(timeout.Token);
+        await using var client = VigilChannel.Connect(host.Urls[0]);
+        await using var eu = client.WithNamespace("eu/");
+        await using var nested = client.WithNamespace("us/").WithNamespace("eu/");
+        var cursors = new MemoryCursorStore();
+        var orders = ClientWatchOptions.For(KeySelector.Prefix("orders/")) with
+        {
+            CursorStore = cursors,
+            CursorName = "orders",
+        };
+        var position = (await eu.WatchAsync(orders with { SnapshotFirst = true }).FirstAsync(timeout.Token)).Position;
+        await cursors.SaveAsync("orders", position, timeout.Token);
+        await eu.PutAsync("orders/1", "new", timeout.Token);
+
+        (VigilClient, ClientWatchOptions)[] others =
+        [
+            (client, orders), (nested, orders), (eu, orders with { NoDelete = true }),
+            (eu, orders with { RangeEnd = KeySelector.All.RangeEnd }),
+        ];
+        foreach (var (other, options) in others)
+        {
+            await Assert.ThrowsAsync<InvalidOperationException>(
+                async () => await other.WatchAsync(options).FirstAsync(timeout.Token));
+            Assert.NotNull((await other.WatchAsync(options with { Resync = true }).FirstAsync(timeout.Token)).Snapshot);
+        }
+
+        Assert.Single((await eu.WatchAsync(orders with { PrevKv = true }).FirstAsync(timeout.Token)).Events);
+    }
 }

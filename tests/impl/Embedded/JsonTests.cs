@@ -54,7 +54,9 @@ public sealed partial class JsonTests
         var result = await store.TxnAsync(Copy(new TxnOp([], [put, new DeleteRangeOp("a"), new RangeOp("b")], [])));
 
         Assert.Equal(put.Value, Assert.IsType<RangeResult>(Copy(result).Responses[2]).Kvs[0].Value);
-        var delete = Copy(await watch.FirstAsync()).Events[1];
+        var response = await watch.FirstAsync();
+        Assert.Equal(response.Position, Copy(response).Position);
+        var delete = Copy(response).Events[1];
         Assert.Equal("DELETE a deleted @3, 3.1, a=old @2 v1 since 2", $"{delete}, {delete.Revision}, {delete.PrevKv}");
 
         T Copy<T>(T value) => JsonSerializer.Deserialize<T>(JsonSerializer.Serialize(value, options), options)!;

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Vigil.Client;
 using Vigil.Core;
 using Vigil.Embedded;
 using Vigil.Tests.Impl.Client;
@@ -30,6 +31,28 @@ public abstract class StoreContract : IAsyncLifetime
         Assert.Equal("Put grün, Put blue", await DescribeAsync(changes.Take(2)));
         Assert.Equal("Put grün, Put blue", await DescribeAsync(changes.Take(2)));
         Assert.Equal(4, Store.CurrentRevision);
+    }
+
+    [Fact(Timeout = Hang.Milliseconds)]
+    public async Task A_watch_of_the_same_range_continues_from_the_position_of_a_response()
+    {
+        var cursors = new MemoryCursorStore();
+        var options = StoreWatchOptions.For(KeyRange.Prefix("eu/")) with { CursorStore = cursors, CursorName = "view" };
+        await Store.PutAsync("eu/1", "1");
+        await Store.PutAsync("us/1", "1");
+        var snapshot = await Store.WatchAsync(options with { SnapshotFirst = true }).FirstAsync();
+        await cursors.SaveAsync("view", snapshot.Position, default);
+        foreach (var key in (string[])["eu/2", "eu/3"])
+        {
+            await Store.PutAsync(key, "1");
+            var response = await Store.WatchAsync(options).FirstAsync();
+            Assert.Equal(key, $"{Assert.Single(response.Events).Kv.Key}");
+            await cursors.SaveAsync("view", response.Position, default);
+        }
+
+        var wider = options with { Range = KeyRange.All };
+        await Assert.ThrowsAsync<InvalidOperationException>(async () => await Store.WatchAsync(wider).FirstAsync());
+        Assert.Equal(4, (await Store.WatchAsync(wider with { SnapshotFirst = true }).FirstAsync()).Snapshot?.Count);
     }
 
     [Fact(Timeout = Hang.Milliseconds)]
