@@ -49,6 +49,18 @@ public sealed class StoreTests
     [Simulated(Executions = 250)]
     public Task Reads_that_take_several_steps_are_linearizable() => LongReads.CheckAsync();
 
+    /// <summary>Under this limit, a search is large as soon as it keeps a version.</summary>
+    [Simulated(Executions = 30)]
+    public Task Large_searches_take_turns_beside_writes() => Concurrently.Test(static () =>
+        {
+            var store = new WatchableStore(new StoreOptions { Scale = StoreScale.Small, AnswerBytesMax = 10_000 });
+            store.PutBoth("x");
+            return store;
+        })
+        .Operation(Values, (store, value) => store.PutBoth(value))
+        .Operation(store => store.Range(new(KeyRange.All)).Outcome(), "Range")
+        .CheckAsync();
+
     [Simulated(Executions = 240)]
     public Task Leases_and_sizes_are_linearizable() => ShortReads.CheckAsync();
 
