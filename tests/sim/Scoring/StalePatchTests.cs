@@ -53,13 +53,13 @@ public sealed class StalePatchTests : IDisposable
     {
         var source = Source.Replace(before, after, StringComparison.Ordinal);
         var patches = Read(file, source);
-        Assert.Contains(PatchSet.RefreshCommand, Assert.Single(patches.Stale), StringComparison.Ordinal);
+        Assert.Empty(patches.Stale);
         Assert.Single(patches.Usable);
 
         Assert.Equal(["Skip"], patches.Refresh());
 
         var refreshed = new PatchSet(_root.Path, [SourceProject.Seams]);
-        Assert.Empty(refreshed.Stale);
+        Assert.Empty(refreshed.Refresh());
         var patch = Assert.Single(refreshed.Usable);
         Assert.StartsWith("The counter skips.", patch.Header, StringComparison.Ordinal);
         Assert.Equal(
@@ -71,7 +71,7 @@ public sealed class StalePatchTests : IDisposable
 
     [Fact]
     public void Line_endings_do_not_make_a_patch_stale() =>
-        Assert.Empty(Read("Counter.cs", Source.ReplaceLineEndings("\r\n")).Stale);
+        Assert.Single(Read("Counter.cs", Source.ReplaceLineEndings("\r\n")).Usable);
 
     [Fact]
     public void A_patch_that_fits_two_places_is_not_moved_to_either() =>

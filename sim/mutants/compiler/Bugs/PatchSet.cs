@@ -3,9 +3,6 @@ namespace Vigil.Sim.Mutants;
 /// <summary>The patches of a repository, sorted into usable and stale patches.</summary>
 internal sealed class PatchSet
 {
-    /// <summary>The command that calls <see cref="Refresh"/>.</summary>
-    public const string RefreshCommand = "dotnet run --project sim/mutants/compiler -- refresh";
-
     private readonly string _folder;
     private readonly List<BugPatch> _usable = [];
     private readonly List<BugPatch> _moved = [];
@@ -32,12 +29,9 @@ internal sealed class PatchSet
     /// <summary>The patches that apply, by name. Patches whose lines have moved are included.</summary>
     public IReadOnlyList<BugPatch> Usable => _usable;
 
-    /// <summary>One line for each patch file that needs an update, with the cause and the remedy.</summary>
+    /// <summary>One line for each patch file that can't be used, with the cause and the remedy.</summary>
     public IEnumerable<string> Stale =>
-    [
-        .. _moved.Select(static patch => $"{patch.Name}.patch: Its lines have moved. Run `{RefreshCommand}`."),
-        .. _rejected.Select(static patch => $"{patch.Key}.patch: {patch.Value} Write the patch again."),
-    ];
+        [.. _rejected.Select(static patch => $"{patch.Key}.patch: {patch.Value} Write the patch again.")];
 
     /// <summary>Removes a patch from <see cref="Usable"/>.</summary>
     public void Reject(string name, string cause)
