@@ -63,7 +63,9 @@ internal sealed class QueueContention(Session session, QueueKeys keys)
             }
 
             var pause = DrawPause(unheld);
+#pragma warning disable RS0030 // The source has a timer of the client's clock, and this call changes that timer.
             turn.CancelAfter(pause);
+#pragma warning restore RS0030
             return pause == TimeSpan.Zero;
         }
     }

@@ -1,4 +1,3 @@
-using Vigil.Client;
 using Vigil.Core;
 using Vigil.Embedded;
 using Vigil.Sim.Harness;
