@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Vigil.Tests.Sim.Sweeps;
 
-/// <summary>Limits the steps and bytes of an execution. Unlike its CPU time, they are the same on any machine.</summary>
+/// <summary>Limits the steps and bytes of an execution. Unlike its time, they are the same everywhere.</summary>
 /// <remarks>Each limit is about 15% above the cost. Raise it only for work that finds bugs.</remarks>
 public sealed class SweepCostTests
 {
