@@ -182,7 +182,13 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
     private MemoryShortage? FindShortage(long added, long writeBytes, long otherCallBytes)
     {
         var now = store.Segments.Measure();
-        var needed = CountAgainst(plan.StoreBytes, Measure(now) + _pending.Growth + added);
+
+        // The WAL entries in memory mirror the unflushed segments.
+        var unflushed = store.IsLogged ? now.SegmentMemoryBytes + now.UnflushedBytes : 0;
+
+        // Near the limit, the count also decides the room. A small write must not be counted worse than a large one.
+        var ampleBytes = plan.StoreBytes - unflushed - (2 * (otherCallBytes + writeBytes));
+        var needed = CountAgainst(ampleBytes, Measure(now) + _pending.Growth + added);
         if (added > 0 && needed > plan.StoreBytes)
         {
             return new MemoryShortage(
@@ -191,8 +197,6 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
                 + " process more memory, or shrink the store.");
         }
 
-        // The WAL entries in memory mirror the unflushed segments.
-        var unflushed = store.IsLogged ? now.SegmentMemoryBytes + now.UnflushedBytes : 0;
         var room = RoomBeside(needed + unflushed);
         if (otherCallBytes + writeBytes <= room)
         {
