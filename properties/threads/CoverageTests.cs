@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
 using Vigil.Client;
@@ -96,10 +97,10 @@ public sealed partial class CoverageTests
     private static bool StartsClientWatch(CoveredPlace place) =>
         place.Description.StartsWith($"{nameof(VigilClient)}.{nameof(VigilClient.Watch)}", StringComparison.Ordinal);
 
-    /// <summary>Requests, results and exceptions are immutable, and a policy is not thread-safe.</summary>
+    /// <summary>Requests, results, exceptions and converters are immutable, and a policy is not thread-safe.</summary>
     private static bool IsNeverShared(Type type) => type.IsPublic
         && (type.IsValueType || type.GetMethod("<Clone>$") is not null || type.IsAssignableTo(typeof(Exception))
-            || type.IsAssignableTo(typeof(ICompactionPolicy))
+            || type.IsAssignableTo(typeof(ICompactionPolicy)) || type.IsAssignableTo(typeof(JsonConverter))
             || type.Name is nameof(Event) or nameof(KeyValue) or nameof(StoreSnapshot));
 
     private static string NameOf(Type type) => type.Name.Split('`')[0];

@@ -13,7 +13,7 @@ public sealed class RecipeProperties
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
-    [EtcdProperty(Members = 3, Executions = 60)]
+    [EtcdProperty(Members = 3, Executions = 160)]
     public async Task RangeCache_follows_the_store(SimEtcd etcd, [Keys("c/")] EtcdScript script)
     {
         RangeCache? cache = null;

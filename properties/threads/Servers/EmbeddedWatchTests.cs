@@ -97,6 +97,7 @@ public sealed class EmbeddedWatchTests
             {
                 await foreach (var response in Store.WatchAsync(request.ToEmbedded()))
                 {
+                    Assert.Equal(response.Revision + 1, response.Position.NextRevision);
                     responses.Add(response);
                 }
 

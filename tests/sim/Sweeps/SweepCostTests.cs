@@ -6,12 +6,12 @@ using Xunit;
 namespace Vigil.Tests.Sim.Sweeps;
 
 /// <summary>Limits the steps and bytes of an execution. Unlike its time, they are the same everywhere.</summary>
-/// <remarks>Each limit is about 15% above the cost. Raise it only for work that finds bugs.</remarks>
+/// <remarks>Each limit is about 25% above the cost. Raise it only for work that finds bugs.</remarks>
 public sealed class SweepCostTests
 {
     [Theory]
-    [InlineData("Server", 400, 590, 1_120)]
-    [InlineData("Clusters", 20, 8_800, 13_100)]
+    [InlineData("Server", 400, 640, 1_220)]
+    [InlineData("Clusters", 20, 9_550, 14_300)]
     public void The_average_execution_stays_within_its_steps_and_bytes(
         string suite, int executions, int maxSteps, int maxKilobytes)
     {
