@@ -35,6 +35,7 @@ internal static class FullMemberScenarios
 
         var range = RangeOf("k");
         await calls.AnswerAsync(to => kv.RangeAsync(new(range) { CountOnly = true }, to), read => read.Count == keys);
+        small.DeletedBytes = keys * NameBytes;
         var deleted = await kv.DeleteRangeAsync(new() { Key = range.Key, RangeEnd = range.RangeEnd });
         await kv.CompactAsync(new() { Revision = deleted.Header.Revision, Physical = true });
         await cluster.RequireWithinAsync(AlarmTime, () => !IsAlarmRaised(), Law.Timely, "an empty store has an alarm");

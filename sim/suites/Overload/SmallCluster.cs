@@ -40,6 +40,9 @@ internal sealed class SmallCluster
 
     public MemoryPlan Plan { get; }
 
+    /// <summary>The bytes of keys that one entry deletes. The store's budget includes their tombstones.</summary>
+    public long DeletedBytes { get; set; }
+
     /// <summary>Starts the members, and waits until they serve.</summary>
     /// <param name="world">The world of the execution.</param>
     /// <param name="members">The number of members.</param>
@@ -204,7 +207,7 @@ internal sealed class SmallCluster
         if (Cluster.Members.Find(member => member.Machine.Process == lane.Process) is { Host.Node: { } node })
         {
             Check("entries", node.Log.Slice(node.Log.First, node.Log.Last).Sum(static entry => entry.Size));
-            Check("unflushed values", node.Store.Segments.CountBytes().InMemory);
+            Check("unflushed values", node.Store.Segments.CountBytes().InMemory - DeletedBytes);
         }
 
         void Check(string what, long bytes)
