@@ -69,7 +69,7 @@ public sealed partial class VigilClient
         options.Check();
         options = _endpoints is NamespacedEndpoints view ? options with { Namespace = view.Prefix } : options;
         var startsNow = options.FromLastRevision || options is { StartRevision: 0, SnapshotFirst: false };
-        var feed = new WatchFeed(
+        var feed = new ConsumerFeed(
             startsNow ? options with { Start = WatchStarts.Add() } : options,
             (watch, start) => _hub is null
                 ? Open(watch, start, observer)
@@ -80,7 +80,7 @@ public sealed partial class VigilClient
         return new WatchHandle(feed, cancellationToken);
     }
 
-    private ClientWatcher Open(ClientWatchOptions options, long startRevision, IWatchObserver? observer) =>
+    private ResumingWatch Open(ClientWatchOptions options, long startRevision, IWatchObserver? observer) =>
         new(options, startRevision, _watchStreams, ReadAnywayAsync, observer);
 
     private static AsyncUnaryCall<RangeResponse> SendRange(Endpoint endpoint, RangeRequest range, CallOptions call) =>

@@ -43,9 +43,9 @@ public sealed partial class VigilClient : IAsyncDisposable, IDisposable
 
     /// <summary>Sends the reads of watches, which need not follow the start of any watch.</summary>
     private readonly Requests _watchRequests;
-    private readonly WatchStreams _watchStreams;
+    private readonly WatchStreamPool _watchStreams;
     private readonly RangePages _snapshots;
-    private readonly ServerStreams _streams;
+    private readonly StreamingCalls _streams;
     private readonly LeaseKeeper _leases;
     private readonly LeaseHistories _leaseHistories = new();
 
@@ -144,11 +144,11 @@ public sealed partial class VigilClient : IAsyncDisposable, IDisposable
         _headers = headers;
         _watchRequests = new Requests(_endpoints, options, _headers, time, _backoff);
         WatchStarts = watchStarts ?? new WatchStarts(_watchRequests, time, options.WatchStartDelay);
-        _watchStreams = new WatchStreams(_endpoints, options, _headers, time, _backoff);
+        _watchStreams = new WatchStreamPool(_endpoints, options, _headers, time, _backoff);
         _snapshots = CreatePages(watchStarts: null);
         Pages = CreatePages(WatchStarts);
         _requests = new Requests(_endpoints, options, _headers, time, _backoff, WatchStarts, _leaseHistories);
-        _streams = new ServerStreams(
+        _streams = new StreamingCalls(
             _endpoints, _headers, Math.Min(options.AttemptsMax, CallHeaders.MaxLogins), WatchStarts);
         _leases = new LeaseKeeper(_endpoints, options, _headers, time, _backoff);
         RetryForever = new RetryForever(_requests);

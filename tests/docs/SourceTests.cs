@@ -33,7 +33,7 @@ public sealed partial class SourceTests
         [
             "impl/cli/Check/PutLoad.cs",
             "impl/client/Concurrency/QueueContention.cs",
-            "impl/client/WatchStarts.cs",
+            "impl/client/Watch/WatchStarts.cs",
             "impl/core/Compaction/AutoCompactor.cs",
             "impl/core/Leases/LeaseExpiry.cs",
             "impl/replica/Memory/MemoryShare.cs",

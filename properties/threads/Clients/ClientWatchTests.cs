@@ -116,7 +116,8 @@ public sealed class ClientWatchTests
         {
             Hub = new WatchHub(Log.Open, new VigilClientOptions { SharedEventsMax = 1 }, new PoolSpawner());
             Open((options, stop) => new WatchHandle(
-                new WatchFeed(options, Merge, Log.ReadAsync, (range, _, token) => Log.ReadAsync(range, token)), stop));
+                new ConsumerFeed(options, Merge, Log.ReadAsync, (range, _, token) => Log.ReadAsync(range, token)),
+                stop));
         }
 
         public RevisionLog Log { get; } = new();

@@ -15,7 +15,7 @@ internal static class ScopeBugs
     /// <summary>The patches of the store's watch, and of the client's resume position.</summary>
     /// <remarks>A bug whose step never ends would stop a search for all bugs, so it must be enabled by name.</remarks>
     public static IEnumerable<string> OfWatch => DeliberateBugs.Patching("impl/core/Watch/")
-        .Union(DeliberateBugs.Patching("impl/client/WatchCursor.cs"))
+        .Union(DeliberateBugs.Patching("impl/client/Watch/WatchCursor.cs"))
         .Except(["AllocateForever", "ReadForever"]);
 
     /// <summary>Returns the bugs in the code that a scope is about.</summary>

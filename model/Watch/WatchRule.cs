@@ -5,70 +5,62 @@ namespace Vigil.Model;
 internal enum WatchRule
 {
     /// <summary>Events arrive in the order of their changes.</summary>
+    /// <seealso cref="WatchChecker.Misplaced"/>
     Ordered,
 
     /// <summary>No event arrives twice.</summary>
+    /// <seealso cref="WatchChecker.Misplaced"/>
     Unique,
 
     /// <summary>No event is skipped, and no watch ends without a reason.</summary>
+    /// <seealso cref="WatchChecker.Misplaced"/>
     Reliable,
 
     /// <summary>The events of a revision arrive in one response.</summary>
+    /// <seealso cref="WatchChecker.Events"/>
     Atomic,
 
     /// <summary>Progress never goes back, and never overtakes an event or the store.</summary>
+    /// <seealso cref="WatchChecker.Progress"/>
     Bookmarkable,
 
     /// <summary>Only what was requested arrives.</summary>
+    /// <seealso cref="WatchChecker.Misplaced"/>
     Filtered,
 
     /// <summary>Every event is a change that happened, and every revision is one that the store has reached.</summary>
+    /// <seealso cref="WatchChecker.Event"/>
     Faithful,
 
     /// <summary>An event has the previous pair if it was requested, existed, and is not compacted.</summary>
+    /// <seealso cref="WatchChecker.Event"/>
     PrevKvRight,
 
     /// <summary>An event shows whether its put created the key.</summary>
+    /// <seealso cref="WatchChecker.Event"/>
     IsCreateRight,
 
     /// <summary>No event and no progress is below the start revision.</summary>
+    /// <seealso cref="WatchChecker.Misplaced"/>
     NothingBelowStart,
 
     /// <summary>A watch gets the compaction error exactly when it needs compacted history.</summary>
+    /// <seealso cref="WatchChecker.Compacted"/>
     CompactionError,
 
     /// <summary>A snapshot arrives where it is due, and has the pairs of its revision.</summary>
+    /// <seealso cref="WatchChecker.Replace"/>
     StateRebuilt,
 
     /// <summary>Every event arrives in the end.</summary>
+    /// <seealso cref="WatchChecker.Idle"/>
     Convergence,
 
     /// <summary>Each request gets one response, in the order of the requests.</summary>
+    /// <seealso cref="StreamChecker.Check"/>
     AnsweredInOrder,
 
     /// <summary>A watch gets the progress that it asks for.</summary>
+    /// <seealso cref="StreamChecker.Idle"/>
     ProgressNotified,
-}
-
-/// <summary>Reports that a watch or a stream has violated a rule.</summary>
-/// <param name="rule">The rule.</param>
-/// <param name="subject">The beginning of the message, which names the watch or the stream.</param>
-/// <param name="problem">The rest of the message, without a period.</param>
-internal sealed class WatchViolationException(WatchRule rule, string subject, string problem)
-    : Exception($"{subject} {problem}.")
-{
-    /// <summary>The rule.</summary>
-    public WatchRule Rule => rule;
-
-    /// <summary>The message without its subject and its period, such as "has a gap at revision 3".</summary>
-    public string Problem => problem;
-
-    /// <summary>The revision at which the violation shows; null if there is none.</summary>
-    public long? Revision { get; init; }
-
-    /// <summary>The event that arrived out of place; null if there is none.</summary>
-    public WatchEvent? Unexpected { get; init; }
-
-    /// <summary>The first event of each missing revision that the message lists.</summary>
-    public IReadOnlyList<WatchEvent> Missing { get; init; } = [];
 }

@@ -6,7 +6,7 @@ using Vigil.Seams;
 namespace Vigil.Client;
 
 /// <summary>Places the watches of a client on streams, and checks the members that serve them. Thread-safe.</summary>
-internal sealed class WatchStreams(
+internal sealed class WatchStreamPool(
     IEndpoints endpoints,
     VigilClientOptions options,
     CallHeaders headers,
@@ -14,7 +14,7 @@ internal sealed class WatchStreams(
     Backoff backoff)
 {
     /// <summary>The streams that accept further watches.</summary>
-    private readonly List<ClientWatchStream> _shared = [];
+    private readonly List<MultiplexedStream> _shared = [];
 
     /// <summary>Guards all streams of the client, and their watches.</summary>
     public object Gate { get; } = new();
@@ -27,7 +27,7 @@ internal sealed class WatchStreams(
     public Endpoint TakeEndpoint() => endpoints.Take();
 
     /// <summary>Requests a watch on the shared stream of a server, or on a stream of its own.</summary>
-    public async ValueTask<ServerWatch> OpenAsync(
+    public async ValueTask<WatchOnStream> OpenAsync(
         Endpoint endpoint,
         WatchCreateRequest request,
         bool requireLeader,
@@ -40,7 +40,7 @@ internal sealed class WatchStreams(
             metadata = [.. metadata ?? [], .. VigilClientOptions.LeaderRequired];
         }
 
-        ServerWatch watch;
+        WatchOnStream watch;
         lock (Gate)
         {
             var stream = isAlone
@@ -48,7 +48,7 @@ internal sealed class WatchStreams(
                 : _shared.Find(shared => shared.Endpoint == endpoint && shared.RequiresLeader == requireLeader);
             if (stream is null)
             {
-                stream = new ClientWatchStream(this, endpoint, requireLeader, metadata);
+                stream = new MultiplexedStream(this, endpoint, requireLeader, metadata);
                 stream.Run(stream.Progress.CheckAsync);
                 if (!isAlone)
                 {
@@ -64,10 +64,10 @@ internal sealed class WatchStreams(
     }
 
     /// <summary>Whether a stream accepts further watches. Requires <see cref="Gate"/>.</summary>
-    public bool IsShared(ClientWatchStream stream) => _shared.Contains(stream);
+    public bool IsShared(MultiplexedStream stream) => _shared.Contains(stream);
 
     /// <summary>Adds no further watches to a stream. Requires <see cref="Gate"/>.</summary>
-    public void StopSharing(ClientWatchStream stream) => _shared.Remove(stream);
+    public void StopSharing(MultiplexedStream stream) => _shared.Remove(stream);
 
     /// <summary>Reads a member's revision. A linearizable read also checks that the member is up to date.</summary>
     /// <remarks>

@@ -13,16 +13,16 @@ namespace Vigil.Client;
 /// watch of the stream catches up. Since 3.5.22, it also ignores a request until it has reached the start revision of
 /// every watch.
 /// </para>
-/// <para>The synchronous members require <see cref="WatchStreams.Gate"/>, except for <see cref="Request"/>.</para>
+/// <para>The synchronous members require <see cref="WatchStreamPool.Gate"/>, except for <see cref="Request"/>.</para>
 /// </remarks>
-internal sealed class StreamProgress(ClientWatchStream stream, WatchStreams streams)
+internal sealed class StreamProgress(MultiplexedStream stream, WatchStreamPool streams)
 {
     /// <summary>etcd lets watches catch up every 100 ms.</summary>
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(125);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
 
     /// <summary>The requests that wait for the next read; null while no read is in progress.</summary>
-    private List<(ServerWatch Watch, ProgressRequest Request)>? _waiting;
+    private List<(WatchOnStream Watch, ProgressRequest Request)>? _waiting;
 
     /// <summary>Whether the member never sends progress ahead of events; null until that is known.</summary>
     private bool? _isOrdered;
@@ -39,7 +39,7 @@ internal sealed class StreamProgress(ClientWatchStream stream, WatchStreams stre
     public bool HasEvents { get; set; }
 
     /// <summary>Makes a confirmed watch get a response that answers a request.</summary>
-    public void Request(ServerWatch watch, ProgressRequest request)
+    public void Request(WatchOnStream watch, ProgressRequest request)
     {
         lock (streams.Gate)
         {
@@ -81,7 +81,7 @@ internal sealed class StreamProgress(ClientWatchStream stream, WatchStreams stre
     /// <returns>Null if the read shows nothing about the member.</returns>
     /// <exception cref="RpcException">The member has failed.</exception>
     public async Task<ResponseHeader?> ReadRevisionAsync(
-        ServerWatch? watch, bool isLinearizable, CancellationToken cancellationToken)
+        WatchOnStream? watch, bool isLinearizable, CancellationToken cancellationToken)
     {
         ByteString key;
         lock (streams.Gate)
@@ -108,7 +108,7 @@ internal sealed class StreamProgress(ClientWatchStream stream, WatchStreams stre
         }
     }
 
-    public void OnCreating(ServerWatch watch) => watch.EarlierRequests = _sent;
+    public void OnCreating(WatchOnStream watch) => watch.EarlierRequests = _sent;
 
     /// <summary>Passes the response to a progress request to the watches for which it holds.</summary>
     /// <remarks>
@@ -140,7 +140,7 @@ internal sealed class StreamProgress(ClientWatchStream stream, WatchStreams stre
     }
 
     /// <summary>Whether a watch starts after the member's next revision.</summary>
-    public bool IsInFuture(ServerWatch watch) => watch.Request.StartRevision > stream.MemberRevision + 1;
+    public bool IsInFuture(WatchOnStream watch) => watch.Request.StartRevision > stream.MemberRevision + 1;
 
     /// <summary>Requests progress again if a consumer still waits for it.</summary>
     public void RepeatIfOwed()
@@ -173,7 +173,7 @@ internal sealed class StreamProgress(ClientWatchStream stream, WatchStreams stre
     /// A member that lags behind a consumer has caught up once it has served a linearizable read. Otherwise, a watch
     /// that doesn't require a leader must get its progress without one.
     /// </remarks>
-    private (List<(ServerWatch Watch, ProgressRequest Request)>? Requests, bool IsLinearizable) TakeWaiting()
+    private (List<(WatchOnStream Watch, ProgressRequest Request)>? Requests, bool IsLinearizable) TakeWaiting()
     {
         lock (streams.Gate)
         {
@@ -185,13 +185,13 @@ internal sealed class StreamProgress(ClientWatchStream stream, WatchStreams stre
         }
     }
 
-    private void Answer(List<(ServerWatch Watch, ProgressRequest Request)> requests, ResponseHeader present)
+    private void Answer(List<(WatchOnStream Watch, ProgressRequest Request)> requests, ResponseHeader present)
     {
         requests.ForEach(one => one.Request.Bound(present.Revision));
         var isOwed = false;
         foreach (var (watch, _) in requests)
         {
-            if (watch.End == ServerWatchEnd.None && !IsInFuture(watch))
+            if (watch.End == WatchOnStreamEnd.None && !IsInFuture(watch))
             {
                 watch.OwedRevision = present.Revision;
                 isOwed |= !TryAdvance(watch, present);
@@ -222,7 +222,7 @@ internal sealed class StreamProgress(ClientWatchStream stream, WatchStreams stre
         }
     }
 
-    private bool TryAdvance(ServerWatch watch, ResponseHeader present)
+    private bool TryAdvance(WatchOnStream watch, ResponseHeader present)
     {
         var hasReached = watch.Reached == present.Revision;
         if (hasReached)
@@ -234,16 +234,16 @@ internal sealed class StreamProgress(ClientWatchStream stream, WatchStreams stre
     }
 
     /// <summary>Reports progress. Only a response to the consumer's request has the ID of all watches.</summary>
-    private void Advance(ServerWatch watch, ResponseHeader header)
+    private void Advance(WatchOnStream watch, ResponseHeader header)
     {
         // A watch that was alone while it was slow, or while its start was in the future, shares a stream again.
         var canShare = watch is { QuietChecks: 2, IsAwaited: true } && !streams.IsShared(stream);
-        var id = watch.OwedRevision > 0 ? ClientWatchStream.AllWatches : watch.Id ?? 0;
+        var id = watch.OwedRevision > 0 ? MultiplexedStream.AllWatches : watch.Id ?? 0;
         watch.OwedRevision = header.Revision >= watch.OwedRevision ? 0 : watch.OwedRevision;
         stream.Offer(watch, new WatchResponse { Header = header, WatchId = id });
         if (canShare)
         {
-            stream.Remove(watch, ServerWatchEnd.Moved);
+            stream.Remove(watch, WatchOnStreamEnd.Moved);
         }
     }
 
@@ -261,7 +261,7 @@ internal sealed class StreamProgress(ClientWatchStream stream, WatchStreams stre
     {
         // No server reports progress on a stream that has such a watch.
         stream.ListWatches().FindAll(watch => watch.Id is not null && IsInFuture(watch))
-            .ForEach(watch => stream.Remove(watch, ServerWatchEnd.Separated));
+            .ForEach(watch => stream.Remove(watch, WatchOnStreamEnd.Separated));
         _sent++;
         stream.Write(new WatchRequest { ProgressRequest = new WatchProgressRequest() });
     }

@@ -7,9 +7,9 @@ namespace Vigil.Client;
 /// <summary>A watch on one stream, with the responses that its consumer has not read yet.</summary>
 /// <remarks>
 /// The consumer calls <see cref="Start"/>, <see cref="ReadAsync"/> and <see cref="Dispose"/>. All other members require
-/// <see cref="WatchStreams.Gate"/> until the watch has ended.
+/// <see cref="WatchStreamPool.Gate"/> until the watch has ended.
 /// </remarks>
-internal sealed class ServerWatch(ClientWatchStream stream, WatchStreams streams, WatchCreateRequest request)
+internal sealed class WatchOnStream(MultiplexedStream stream, WatchStreamPool streams, WatchCreateRequest request)
     : IDisposable
 {
     private readonly ResponseBuffer _buffer = new(streams.Options);
@@ -19,7 +19,7 @@ internal sealed class ServerWatch(ClientWatchStream stream, WatchStreams streams
     /// <summary>The time-out for the creation, against servers that accept a stream and never respond.</summary>
     private CancellationTokenSource? _creation;
 
-    public ClientWatchStream Stream => stream;
+    public MultiplexedStream Stream => stream;
 
     /// <summary>The request that the server received last.</summary>
     public WatchCreateRequest Request { get; set; } = request;
@@ -56,7 +56,7 @@ internal sealed class ServerWatch(ClientWatchStream stream, WatchStreams streams
     /// <summary>Whether the consumer is waiting for a response.</summary>
     public bool IsAwaited => _reader is not null;
 
-    public ServerWatchEnd End { get; private set; }
+    public WatchOnStreamEnd End { get; private set; }
 
     /// <summary>What broke the watch; null if the server or the consumer ended it without an error.</summary>
     public Exception? Failure { get; private set; }
@@ -108,7 +108,7 @@ internal sealed class ServerWatch(ClientWatchStream stream, WatchStreams streams
     }
 
     /// <summary>Records that the watch has left its stream.</summary>
-    public void OnEnded(ServerWatchEnd end, Exception? failure)
+    public void OnEnded(WatchOnStreamEnd end, Exception? failure)
     {
         (End, Failure) = (end, failure);
         Wake();
@@ -126,7 +126,7 @@ internal sealed class ServerWatch(ClientWatchStream stream, WatchStreams streams
         lock (streams.Gate)
         {
             (response, arrival) = (_buffer.Take(), Task.CompletedTask);
-            if (response is not null || End != ServerWatchEnd.None)
+            if (response is not null || End != WatchOnStreamEnd.None)
             {
                 return true;
             }

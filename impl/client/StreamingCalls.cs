@@ -6,7 +6,8 @@ using Vigil.Seams;
 namespace Vigil.Client;
 
 /// <summary>Makes calls whose response is a stream that can't be resumed, such as a snapshot. Thread-safe.</summary>
-internal sealed class ServerStreams(IEndpoints endpoints, CallHeaders headers, int maxAttempts, WatchStarts watchStarts)
+internal sealed class StreamingCalls(
+    IEndpoints endpoints, CallHeaders headers, int maxAttempts, WatchStarts watchStarts)
 {
     /// <summary>Returns the responses of the server in use. Calls again only if the login has expired.</summary>
     public CallerStream<T> StreamAsync<T>(

@@ -7,22 +7,22 @@ namespace Vigil.Client;
 /// <remarks>
 /// The stream is read only while a consumer waits, so the server's flow control paces a watch that is alone. Among
 /// others, a watch buffers its responses. If its buffer is full, it leaves, and continues on a stream of its own.
-/// Members that don't take <see cref="WatchStreams.Gate"/> require it.
+/// Members that don't take <see cref="WatchStreamPool.Gate"/> require it.
 /// </remarks>
-internal sealed class ClientWatchStream
+internal sealed class MultiplexedStream
 {
     /// <summary>The watch ID in responses to progress requests.</summary>
     public const long AllWatches = -1;
 
-    private readonly WatchStreams _streams;
+    private readonly WatchStreamPool _streams;
     private readonly AsyncDuplexStreamingCall<WatchRequest, WatchResponse> _call;
 
     /// <summary>Never disposed, because several threads can cancel it.</summary>
     private readonly CancellationTokenSource _closed = new();
 
     /// <summary>A server responds to creations in order. A watch that has left keeps its place.</summary>
-    private readonly Queue<ServerWatch> _creating = [];
-    private readonly SortedDictionary<long, ServerWatch> _created = [];
+    private readonly Queue<WatchOnStream> _creating = [];
+    private readonly SortedDictionary<long, WatchOnStream> _created = [];
     private int _count;
     private bool _wasShared;
     private bool _isReading;
@@ -30,7 +30,7 @@ internal sealed class ClientWatchStream
     /// <summary>The last write: a gRPC stream allows only one at a time.</summary>
     private Task _written = Task.CompletedTask;
 
-    public ClientWatchStream(WatchStreams streams, Endpoint endpoint, bool requiresLeader, Metadata? headers)
+    public MultiplexedStream(WatchStreamPool streams, Endpoint endpoint, bool requiresLeader, Metadata? headers)
     {
         (_streams, Endpoint, RequiresLeader) = (streams, endpoint, requiresLeader);
         Progress = new StreamProgress(this, streams);
@@ -50,13 +50,13 @@ internal sealed class ClientWatchStream
     public int Readers { get; set; }
 
     /// <summary>Returns a copy of the watches that have not left, including those that are being created.</summary>
-    public List<ServerWatch> ListWatches() =>
-        [.. _created.Values, .. _creating.Where(static watch => watch.End == ServerWatchEnd.None)];
+    public List<WatchOnStream> ListWatches() =>
+        [.. _created.Values, .. _creating.Where(static watch => watch.End == WatchOnStreamEnd.None)];
 
     /// <summary>Requests a new watch.</summary>
-    public ServerWatch Add(WatchCreateRequest request)
+    public WatchOnStream Add(WatchCreateRequest request)
     {
-        var watch = new ServerWatch(this, _streams, request) { HasJoined = MemberRevision > 0 };
+        var watch = new WatchOnStream(this, _streams, request) { HasJoined = MemberRevision > 0 };
         _wasShared |= ++_count > 1;
         Create(watch);
         return watch;
@@ -64,8 +64,8 @@ internal sealed class ClientWatchStream
 
     /// <summary>Replaces the server's watch without the consumer's knowledge.</summary>
     /// <param name="watch">A confirmed watch.</param>
-    /// <param name="startRevision">The revision after <see cref="ServerWatch.Reached"/>, or 0 if that is next.</param>
-    public void Recreate(ServerWatch watch, long startRevision)
+    /// <param name="startRevision">The revision after <see cref="WatchOnStream.Reached"/>; 0 if that is next.</param>
+    public void Recreate(WatchOnStream watch, long startRevision)
     {
         Cancel(watch);
         watch.Request = new WatchCreateRequest(watch.Request) { StartRevision = startRevision };
@@ -73,18 +73,18 @@ internal sealed class ClientWatchStream
     }
 
     /// <summary>Gives a watch a response. A watch whose buffer is full leaves instead.</summary>
-    public void Offer(ServerWatch watch, WatchResponse response)
+    public void Offer(WatchOnStream watch, WatchResponse response)
     {
         if (!watch.TryOffer(response))
         {
-            Remove(watch, ServerWatchEnd.Separated);
+            Remove(watch, WatchOnStreamEnd.Separated);
         }
     }
 
     /// <summary>Removes a watch, unless it has left. Its consumer still gets the buffered responses.</summary>
-    public void Remove(ServerWatch watch, ServerWatchEnd end, Exception? failure = null)
+    public void Remove(WatchOnStream watch, WatchOnStreamEnd end, Exception? failure = null)
     {
-        if (watch.End != ServerWatchEnd.None)
+        if (watch.End != WatchOnStreamEnd.None)
         {
             return;
         }
@@ -121,11 +121,11 @@ internal sealed class ClientWatchStream
     }
 
     /// <summary>Removes a watch for its consumer. The last watch closes the stream. Takes the lock.</summary>
-    public void Leave(ServerWatch watch)
+    public void Leave(WatchOnStream watch)
     {
         lock (_streams.Gate)
         {
-            Remove(watch, ServerWatchEnd.Broken);
+            Remove(watch, WatchOnStreamEnd.Broken);
             if (_count > 0)
             {
                 return;
@@ -147,9 +147,9 @@ internal sealed class ClientWatchStream
             foreach (var watch in ListWatches())
             {
                 // While nobody reads a stream, it can break unnoticed. That is no failed attempt of a new watch.
-                var end = mayBeOfOne ? ServerWatchEnd.Separated
-                    : watch is { HasJoined: true, IsConfirmed: false } ? ServerWatchEnd.Moved
-                    : ServerWatchEnd.Broken;
+                var end = mayBeOfOne ? WatchOnStreamEnd.Separated
+                    : watch is { HasJoined: true, IsConfirmed: false } ? WatchOnStreamEnd.Moved
+                    : WatchOnStreamEnd.Broken;
                 Remove(watch, end, failure);
             }
         }
@@ -158,18 +158,18 @@ internal sealed class ClientWatchStream
     }
 
     /// <summary>Gives up the creation of a watch. Takes the lock.</summary>
-    public void TimeOut(ServerWatch watch)
+    public void TimeOut(WatchOnStream watch)
     {
         lock (_streams.Gate)
         {
-            if (watch is { IsConfirmed: false, End: ServerWatchEnd.None })
+            if (watch is { IsConfirmed: false, End: WatchOnStreamEnd.None })
             {
                 Retire(watch, Requests.TimedOut());
             }
         }
     }
 
-    private void Create(ServerWatch watch)
+    private void Create(WatchOnStream watch)
     {
         _creating.Enqueue(watch);
         Progress.OnCreating(watch);
@@ -177,7 +177,7 @@ internal sealed class ClientWatchStream
     }
 
     /// <remarks>etcd keeps even a compacted watch until it is canceled, and reports no progress meanwhile.</remarks>
-    private void Cancel(ServerWatch watch)
+    private void Cancel(WatchOnStream watch)
     {
         if (watch.Id is { } id)
         {
@@ -191,17 +191,17 @@ internal sealed class ClientWatchStream
     }
 
     /// <summary>Handles a stream that can't create watches anymore. Its existing watches continue.</summary>
-    private void Retire(ServerWatch watch, Exception failure)
+    private void Retire(WatchOnStream watch, Exception failure)
     {
         if (_created.Values.Any(other => other != watch))
         {
             _streams.StopSharing(this);
-            Remove(watch, ServerWatchEnd.Moved);
+            Remove(watch, WatchOnStreamEnd.Moved);
         }
         else
         {
-            Remove(watch, ServerWatchEnd.Broken, failure);
-            ListWatches().ForEach(other => Remove(other, ServerWatchEnd.Broken, failure));
+            Remove(watch, WatchOnStreamEnd.Broken, failure);
+            ListWatches().ForEach(other => Remove(other, WatchOnStreamEnd.Broken, failure));
         }
     }
 
@@ -287,7 +287,7 @@ internal sealed class ClientWatchStream
         }
     }
 
-    private void OnCreated(ServerWatch watch, WatchResponse response)
+    private void OnCreated(WatchOnStream watch, WatchResponse response)
     {
         if (response.Canceled)
         {
@@ -297,7 +297,7 @@ internal sealed class ClientWatchStream
 
         (watch.Id, watch.CreatedRevision) = (response.WatchId, response.Header.Revision);
         _created.Add(response.WatchId, watch);
-        var hasLeft = watch.End != ServerWatchEnd.None;
+        var hasLeft = watch.End != WatchOnStreamEnd.None;
         if (hasLeft)
         {
             Cancel(watch);
@@ -318,7 +318,7 @@ internal sealed class ClientWatchStream
         }
     }
 
-    private void OnResponse(ServerWatch watch, WatchResponse response)
+    private void OnResponse(WatchOnStream watch, WatchResponse response)
     {
         if (response.Canceled)
         {
@@ -336,11 +336,11 @@ internal sealed class ClientWatchStream
         }
         catch (RpcException tooLarge)
         {
-            Remove(watch, ServerWatchEnd.Broken, tooLarge);
+            Remove(watch, WatchOnStreamEnd.Broken, tooLarge);
         }
     }
 
-    private void OnCanceled(ServerWatch watch, WatchResponse response)
+    private void OnCanceled(WatchOnStream watch, WatchResponse response)
     {
         if (_streams.HasExpired(response.CancelReason))
         {
@@ -350,12 +350,12 @@ internal sealed class ClientWatchStream
         else if (response.Created && _created.Count > 0)
         {
             // The reason may be a limit of this stream.
-            Remove(watch, ServerWatchEnd.Separated);
+            Remove(watch, WatchOnStreamEnd.Separated);
         }
         else
         {
             Offer(watch, response);
-            Remove(watch, ServerWatchEnd.Broken);
+            Remove(watch, WatchOnStreamEnd.Broken);
         }
     }
 }

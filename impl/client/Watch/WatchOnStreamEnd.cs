@@ -1,7 +1,7 @@
 namespace Vigil.Client;
 
 /// <summary>Why a watch has left its stream, and so how it continues.</summary>
-internal enum ServerWatchEnd
+internal enum WatchOnStreamEnd
 {
     /// <summary>The watch is still on its stream.</summary>
     None,

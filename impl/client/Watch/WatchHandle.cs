@@ -10,11 +10,11 @@ namespace Vigil.Client;
 /// </remarks>
 public sealed class WatchHandle : IAsyncEnumerable<WatchResponse>
 {
-    private readonly WatchFeed _feed;
+    private readonly ConsumerFeed _feed;
     private readonly CallerStream<WatchResponse> _responses;
     private int _readers;
 
-    internal WatchHandle(WatchFeed feed, CancellationToken cancellationToken)
+    internal WatchHandle(ConsumerFeed feed, CancellationToken cancellationToken)
     {
         _feed = feed;
         _responses = new CallerStream<WatchResponse>(feed.ReadAllAsync, cancellationToken);

@@ -81,7 +81,7 @@ internal sealed class Subscription(ClientWatchOptions wanted, long from, VigilCl
     /// <remarks>An old etcd's response to the request of another consumer may be ahead of events.</remarks>
     private bool OfferProgress(WatchResponse response)
     {
-        var isForOthers = response.WatchId == ClientWatchStream.AllWatches && Requests.Count == 0;
+        var isForOthers = response.WatchId == MultiplexedStream.AllWatches && Requests.Count == 0;
         if (isForOthers || response.Header.Revision + 1 < Next)
         {
             return false;

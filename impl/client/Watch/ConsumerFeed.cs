@@ -12,7 +12,7 @@ namespace Vigil.Client;
 /// <param name="open">Opens a watch from a revision.</param>
 /// <param name="read">Reads keys; fails if no server answers in time.</param>
 /// <param name="readSnapshot">See <see cref="RangePages.ReadSnapshotAsync"/>.</param>
-internal sealed class WatchFeed(
+internal sealed class ConsumerFeed(
     ClientWatchOptions options,
     Func<ClientWatchOptions, long, IWatchSource> open,
     Func<RangeRequest, CancellationToken, Task<RangeResponse>> read,

@@ -5,16 +5,16 @@ using Vigil.Api;
 namespace Vigil.Client;
 
 /// <summary>A watch that resumes on a new stream whenever one breaks.</summary>
-internal sealed class ClientWatcher(
+internal sealed class ResumingWatch(
     ClientWatchOptions options,
     long startRevision,
-    WatchStreams streams,
+    WatchStreamPool streams,
     Func<RangeRequest, CancellationToken, Task<RangeResponse>> readAnyway,
     IWatchObserver? observer) : IWatchSource
 {
     private readonly WatchCursor _cursor = new(startRevision);
     private readonly ProgressRequests _progress = new();
-    private ServerWatch? _watch;
+    private WatchOnStream? _watch;
     private bool _wasCreated;
 
     /// <summary>Whether the watch needs a stream of its own.</summary>
@@ -75,9 +75,9 @@ internal sealed class ClientWatcher(
                 return response;
             }
 
-            if (watch.End != ServerWatchEnd.Broken)
+            if (watch.End != WatchOnStreamEnd.Broken)
             {
-                _isAlone = watch.End == ServerWatchEnd.Separated;
+                _isAlone = watch.End == WatchOnStreamEnd.Separated;
                 Close();
                 _cursor.Resume();
                 return null;
@@ -113,7 +113,7 @@ internal sealed class ClientWatcher(
     }
 
     /// <summary>This member may have just failed a probe, so the interruption lasts until it passes one.</summary>
-    private async ValueTask VerifyMemberAsync(ServerWatch watch, CancellationToken cancellationToken)
+    private async ValueTask VerifyMemberAsync(WatchOnStream watch, CancellationToken cancellationToken)
     {
         if (options.RequireLeader && _failures > 0)
         {
