@@ -10,11 +10,11 @@ public sealed class WatchPositionJsonConverter : JsonConverter<WatchPosition>
     /// <inheritdoc/>
     public override WatchPosition Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
     {
-        // The name of the only property depends on the naming policy with which it was saved.
         var value = JsonElement.ParseValue(ref reader);
-        var text = value.ValueKind == JsonValueKind.Object && value.GetPropertyCount() == 1
-            ? value.EnumerateObject().Single().Value
-            : value;
+        var text = value.ValueKind == JsonValueKind.Object
+            && value.EnumerateObject().ToList() is [var only] && IsNextRevision(only.Name)
+                ? only.Value
+                : value;
         return WatchPosition.TryParse(text.ToString(), out var position)
             ? position
             : throw new JsonException($"{value.GetRawText()} is not a watch position.");
@@ -27,4 +27,8 @@ public sealed class WatchPositionJsonConverter : JsonConverter<WatchPosition>
         ArgumentNullException.ThrowIfNull(value);
         writer.WriteStringValue(value.ToString());
     }
+
+    /// <summary>The spelling depends on the naming policy with which the position was saved.</summary>
+    private static bool IsNextRevision(string name) => string.Concat(name.Where(static c => c is not ('_' or '-')))
+        .Equals(nameof(WatchPosition.NextRevision), StringComparison.OrdinalIgnoreCase);
 }

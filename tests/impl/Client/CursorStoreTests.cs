@@ -47,11 +47,13 @@ public sealed class CursorStoreTests : IDisposable
     [Theory]
     [InlineData("""{"NextRevision":3}""")]
     [InlineData("""{ "next_revision": "3" }""")]
+    [InlineData("""{"NEXT-REVISION":3}""")]
     public void A_position_that_was_saved_as_a_JSON_object_is_read(string json) =>
         Assert.Equal(new(3), JsonSerializer.Deserialize<WatchPosition>(json));
 
     [Theory]
     [InlineData("{}")]
+    [InlineData("""{"Count":3}""")]
     [InlineData("\"3:1\"")]
     public void Other_JSON_is_no_position(string json) =>
         Assert.Throws<JsonException>(() => JsonSerializer.Deserialize<WatchPosition>(json));
