@@ -21,14 +21,13 @@ namespace Vigil.Core;
 /// </remarks>
 public sealed class WatchableStore
 {
-    /// <summary>The memory of an item in a list of leases or of a lease's keys, besides a key's bytes.</summary>
-    private const int ListedBytes = 56;
-
     private readonly StoreLock _lock = new();
     private readonly StoreOptions _options;
     private readonly MvccStore _mvcc;
     private readonly WatchRegistry _registry;
     private readonly WatchDelivery _delivery;
+    private readonly StoreReader _reader;
+    private readonly StoreWriter _writer;
     private readonly SnapshotCollector _snapshots;
     private long _streamsOpened;
     private bool _areStreamsClosed;
@@ -49,7 +48,10 @@ public sealed class WatchableStore
         _mvcc = survivor ?? new MvccStore(options);
         _registry = new WatchRegistry(_lock, _mvcc, options);
         _delivery = new WatchDelivery(_lock, _mvcc, _registry, options);
+        _reader = new StoreReader(_lock, _mvcc, Pins, options);
+        _writer = new StoreWriter(_lock, _mvcc, _delivery, Pins, options);
         _snapshots = new SnapshotCollector(_lock, _mvcc);
+        Costs = new RequestCosts(_lock, _mvcc);
         Segments = new SegmentMaintenance(_lock, _mvcc, _registry, Pins, Scale);
     }
 
@@ -68,8 +70,15 @@ public sealed class WatchableStore
     /// <summary>The open watch streams. Guarded by the lock, except in the single-threaded simulator.</summary>
     internal IReadOnlyCollection<WatchStream> Streams => _registry.Streams;
 
-    /// <summary>Called under the lock with the changes of each revision. Only the simulator sets it.</summary>
-    internal Action<ReadOnlySpan<Event>>? OnWritten { get; set; }
+    /// <inheritdoc cref="StoreWriter.OnWritten"/>
+    internal Action<ReadOnlySpan<Event>>? OnWritten
+    {
+        get => _writer.OnWritten;
+        set => _writer.OnWritten = value;
+    }
+
+    /// <summary>Measures requests before they are admitted.</summary>
+    internal RequestCosts Costs { get; }
 
     /// <inheritdoc cref="WatchMemoryLimit.EvictedTotal"/>
     internal long EvictedTotal => _registry.MemoryLimit.EvictedTotal;
@@ -156,43 +165,6 @@ public sealed class WatchableStore
         }
     }
 
-    /// <summary>The most bytes of values that a request would write again, by puts that keep them.</summary>
-    internal long CountKeptBytes(Op op)
-    {
-        if (op is not PutOp { IgnoreValue: true } put)
-        {
-            return op is TxnOp txn ? Math.Max(txn.Success.Sum(CountKeptBytes), txn.Failure.Sum(CountKeptBytes)) : 0;
-        }
-
-        using (_lock.Enter())
-        {
-            return _mvcc.Keyspace.Keys.Find(put.Key)?.Live?.Version.Length ?? 0;
-        }
-    }
-
-    /// <summary>Whether the pairs whose values a request may compare now take at most this many bytes.</summary>
-    /// <remarks>Stops at the limit, so that its time is bounded too.</remarks>
-    internal bool ComparesAtMost(TxnOp request, long bytes)
-    {
-        return Fits(request);
-
-        bool Fits(TxnOp txn)
-        {
-            foreach (var compare in txn.Compares.Where(static compare => compare.Target == CompareTarget.Value))
-            {
-                using (_lock.Enter())
-                {
-                    if (_mvcc.Writes.FindLive(compare.Range).Any(live => (bytes -= live.KeptBytes) < 0))
-                    {
-                        return false;
-                    }
-                }
-            }
-
-            return txn.Success.Concat(txn.Failure).OfType<TxnOp>().All(Fits);
-        }
-    }
-
     /// <summary>Sets the value of a key.</summary>
     public Result<PutResult> Put(PutOp op) => ExecuteUnlogged(op).As<PutResult>();
 
@@ -215,7 +187,7 @@ public sealed class WatchableStore
     /// <exception cref="MemoryBusyException">The memory is in use.</exception>
     internal Result<TxnResult> Read(TxnOp op, IResponseMemory memory)
     {
-        var unread = Execute(op);
+        var unread = _writer.Execute(op);
         try
         {
             return unread.Read(memory).As<TxnResult>();
@@ -233,45 +205,8 @@ public sealed class WatchableStore
     /// </remarks>
     public Result<RangeResult> Range(RangeOp op) => Range(op, memory: null);
 
-    /// <summary>Like the public overload, but reserves memory before it reads values.</summary>
-    /// <param name="op">The request.</param>
-    /// <param name="memory">Null for no limit.</param>
-    /// <exception cref="MemoryBusyException">The memory is in use.</exception>
-    internal Result<RangeResult> Range(RangeOp op, IResponseMemory? memory)
-    {
-        ArgumentNullException.ThrowIfNull(op);
-        using var pin = Pins.Take();
-        using var size = new AnswerSize(_options, memory);
-        var values = new ValueReader();
-        FoundRange found;
-        RangeReader ranges;
-        HistoryHold? hold;
-        using (_lock.Enter())
-        {
-            _mvcc.ThrowIfFailed();
-
-            // This reader keeps the old content if a snapshot replaces it.
-            ranges = _mvcc.Ranges;
-            var begun = ranges.Find(op);
-            if (!begun.IsOk)
-            {
-                return begun.Error;
-            }
-
-            found = begun.Value;
-            ranges.Collect(found, size);
-            hold = found.Next is null ? null : _mvcc.Compactor.Holds.HoldForCall(_lock);
-        }
-
-        using (hold)
-        {
-            found.EndStep(values, size);
-            ranges.CollectRest(found, _lock, values, size);
-        }
-
-        var result = found.Arrange(values, size);
-        return size.IsBusy ? throw new MemoryBusyException() : result;
-    }
+    /// <inheritdoc cref="StoreReader.Range"/>
+    internal Result<RangeResult> Range(RangeOp op, IResponseMemory? memory) => _reader.Range(op, memory);
 
     /// <summary>Compacts history, so that revisions before <paramref name="revision"/> can no longer be read.</summary>
     /// <param name="revision">
@@ -304,20 +239,6 @@ public sealed class WatchableStore
         using (_lock.Enter())
         {
             return _mvcc.Compactor.Holds.Limit(revision, timestamp, time);
-        }
-    }
-
-    private Result<CompactResult> ExecuteCompaction(long revision)
-    {
-        using (_lock.Enter())
-        {
-            var result = _mvcc.Compactor.Compact(revision);
-            if (result.IsOk)
-            {
-                _delivery.CancelCompacted();
-            }
-
-            return result;
         }
     }
 
@@ -402,46 +323,7 @@ public sealed class WatchableStore
             ThrowIfLogged();
         }
 
-        return Execute(op).Read();
-    }
-
-    private CommandResult Execute(Op op) => Write(
-        (op, operands: Operands.Read(op, _lock, _mvcc, Pins)),
-        static (mvcc, write) => mvcc.Writes.Execute(write.op, write.operands));
-
-    private CommandResult Write<TOp, T>(TOp op, Func<MvccStore, TOp, Result<T>> write)
-        where T : class
-    {
-        using (_lock.Enter())
-        {
-            _mvcc.ThrowIfFailed();
-            var before = _mvcc.CurrentRevision;
-            try
-            {
-                var result = CommandResult.Of(write(_mvcc, op));
-                var written = _mvcc.CurrentRevision > before ? _mvcc.CurrentRevision : (long?)null;
-                if (written is not null)
-                {
-                    OnWritten?.Invoke([.. _mvcc.Keyspace.LastChanges]);
-                    _delivery.Notify();
-                    if (_mvcc.Compactor.NeedsScrub)
-                    {
-                        _mvcc.Compactor.Scrub(_options.ScrubRevisionsMax);
-                    }
-
-                    _mvcc.Keyspace.ForgetChanges();
-                }
-
-                return result.Value is OpResult done && UnreadResult.IsIn(done)
-                    ? result with { Value = new UnreadAnswer(_lock, _mvcc, Pins, _options, done) { Written = written } }
-                    : result;
-            }
-            catch (Exception e) when (_mvcc.Keyspace.IsWriting || _mvcc.CurrentRevision > before)
-            {
-                _mvcc.Fail(e);
-                throw;
-            }
-        }
+        return _writer.Execute(op).Read();
     }
 
     // --- Applies commands from a replicated log.
@@ -467,31 +349,10 @@ public sealed class WatchableStore
     /// Like <see cref="Apply"/>, but reads no pairs for the answer. The caller must call either
     /// <see cref="CommandResult.Read"/> or <see cref="CommandResult.Discard"/>.
     /// </summary>
-    internal CommandResult Execute(StoreCommand command) => command switch
-    {
-        WriteCommand { Op: PutOp or DeleteRangeOp or TxnOp } write => Execute(write.Op),
-        CompactCommand compact => CommandResult.Of(ExecuteCompaction(compact.Revision)),
-        GrantLeaseCommand grant => Write(grant, static (mvcc, lease) => mvcc.GrantLease(lease.Id, lease.Seconds)),
-        RevokeLeaseCommand revoke => Write(revoke, static (mvcc, lease) => mvcc.RevokeLease(lease.Id, lease.Grant)),
-        _ => throw Invariant.Unreachable("Unknown kind of command."),
-    };
+    internal CommandResult Execute(StoreCommand command) => _writer.Execute(command);
 
-    /// <summary>Begins an epoch, which names the following revisions.</summary>
-    /// <param name="id">See <see cref="Epoch.Id"/>.</param>
-    /// <param name="first">The revision to skip to; null to continue with the next revision.</param>
-    /// <param name="doubted">See <see cref="Epoch.Doubted"/>.</param>
-    internal void BeginEpoch(long id, long? first = null, long doubted = 0)
-    {
-        using (_lock.Enter())
-        {
-            var current = _mvcc.CurrentRevision;
-            _mvcc.Keyspace.Begin(new Epoch(id, current, first ?? (current + 1), Math.Clamp(doubted, 0, current - 1)));
-            if (first is not null)
-            {
-                _delivery.CancelSkipped();
-            }
-        }
-    }
+    /// <inheritdoc cref="StoreWriter.BeginEpoch"/>
+    internal void BeginEpoch(long id, long? first = null, long doubted = 0) => _writer.BeginEpoch(id, first, doubted);
 
     /// <summary>The oldest revision that can be read, which is neither compacted nor skipped.</summary>
     internal long OldestRevision
@@ -547,24 +408,8 @@ public sealed class WatchableStore
     /// <returns>The lease with its keys, or <see langword="null"/> if the lease does not exist.</returns>
     public LeaseInfo? FindLease(long id) => FindLease(id, memory: null);
 
-    /// <summary>Like the public overload, but reserves memory before it copies the keys.</summary>
-    /// <exception cref="MemoryBusyException">The memory is in use.</exception>
-    internal LeaseInfo? FindLease(long id, IResponseMemory? memory)
-    {
-        using (_lock.Enter())
-        {
-            if (_mvcc.Leases.Find(id) is not { } lease)
-            {
-                return null;
-            }
-
-            var keys = _mvcc.Leases.KeysOf(id).Select(static index => index.Key);
-            using var size = new AnswerSize(_options, memory);
-            return memory is null || size.TryAdd(keys.Sum(static key => (long)ListedBytes + key.Length))
-                ? lease.Info with { Keys = [.. keys.Select(key => size.MayBeKept ? Bytes.Copy(key.Span) : key)] }
-                : throw new MemoryBusyException();
-        }
-    }
+    /// <inheritdoc cref="StoreReader.FindLease"/>
+    internal LeaseInfo? FindLease(long id, IResponseMemory? memory) => _reader.FindLease(id, memory);
 
     /// <summary>Gets a lease without its keys, which may be many; null if it does not exist.</summary>
     internal LeaseInfo? FindGrant(long id)
@@ -589,17 +434,8 @@ public sealed class WatchableStore
     /// <summary>Lists all leases, ordered by ID. The leases do not include their keys.</summary>
     public IReadOnlyList<LeaseInfo> ListLeases() => ListLeases(memory: null);
 
-    /// <summary>Like the public overload, but reserves memory before it copies the leases.</summary>
-    /// <exception cref="MemoryBusyException">The memory is in use.</exception>
-    internal IReadOnlyList<LeaseInfo> ListLeases(IResponseMemory? memory)
-    {
-        using (_lock.Enter())
-        {
-            return memory?.TryReserve((long)_mvcc.Leases.Count * ListedBytes) != false
-                ? _mvcc.ListLeases()
-                : throw new MemoryBusyException();
-        }
-    }
+    /// <inheritdoc cref="StoreReader.ListLeases"/>
+    internal IReadOnlyList<LeaseInfo> ListLeases(IResponseMemory? memory) => _reader.ListLeases(memory);
 
     // --- Exports and restores the whole retained history, for hashes, backups and new members.
 
@@ -614,22 +450,8 @@ public sealed class WatchableStore
         _mvcc.Replace(Build(SnapshotImport.Of(snapshot, Scale)));
     }
 
-    /// <summary>
-    /// Replaces the store's content with a snapshot. Existing watchers stay: they receive what they missed from the
-    /// snapshot's history, or are canceled if it was compacted.
-    /// </summary>
-    /// <param name="keyspace">From <see cref="Build"/>; of the same history, and not older than this store.</param>
-    internal void Install(Keyspace keyspace)
-    {
-        using (_lock.Enter())
-        {
-            var before = _mvcc.CurrentRevision;
-            Invariant.Holds(keyspace.CurrentRevision >= before, "The snapshot is older than the store.");
-            _mvcc.Replace(keyspace);
-            _delivery.FallBehind(before + 1);
-            _delivery.CancelSkipped();
-        }
-    }
+    /// <inheritdoc cref="StoreWriter.Install"/>
+    internal void Install(Keyspace keyspace) => _writer.Install(keyspace);
 
     /// <summary>
     /// Builds the content that <see cref="Install"/> replaces the store's with. Takes time and changes nothing, so it

@@ -37,13 +37,13 @@ internal static class IgnoredFields
             (typeof(WatchDelivery), ["CaughtUpTotal", "BlockedTotal", "CanceledTotal"]),
             (typeof(WatchMemoryLimit), ["PeakBytes", "EvictedTotal"]),
             (typeof(Keyspace), ["CopiedBytesPeak"]),
-            (typeof(WatchStream), ["PassedOver", "HistoryTurns"]),
+            (typeof(WatcherQueue), ["PassedOver", "HistoryTurns"]),
             (typeof(Watcher), ["ReadySince"]),
 
             // Scratch space that is reset before each use.
             (typeof(Keyspace), ["_copiedBytes"]),
             (typeof(WatcherGroup), ["_matches"]),
-            (typeof(WatchStream), ["_batch", "_batched"]),
+            (typeof(EventBatch), ["_events", "_count"]),
 
             // Positions that only order items. The items themselves are hashed in that order.
             (typeof(ReadPins), ["_taken"]),

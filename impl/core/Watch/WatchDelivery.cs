@@ -67,14 +67,14 @@ internal sealed class WatchDelivery(StoreLock storeLock, MvccStore mvcc, WatchRe
             return true;
         }
 
-        if (stream.Dequeue() is { } watcher)
+        if (stream.Queue.Dequeue() is { } watcher)
         {
             CountStarvation(stream, watcher);
             var isRead = ReadFrom(watcher, out response);
             UnsyncEvicted();
             if (watcher.HasWork && !watcher.IsReady && stream.Watchers.ContainsKey(watcher.Id))
             {
-                stream.Enqueue(watcher);
+                stream.Queue.Enqueue(watcher);
             }
 
             registry.PromiseDeferredProgress(stream);
@@ -107,7 +107,7 @@ internal sealed class WatchDelivery(StoreLock storeLock, MvccStore mvcc, WatchRe
                     registry.Synced.Remove(watcher);
                     watcher.FallBehind(from);
                     WatchRegistry.WithdrawProgress(watcher);
-                    stream.Enqueue(watcher);
+                    stream.Queue.Enqueue(watcher);
                     storeLock.Signal(stream);
                 }
 
@@ -149,7 +149,7 @@ internal sealed class WatchDelivery(StoreLock storeLock, MvccStore mvcc, WatchRe
 
         if (watcher.Buffer.TryAdd(change))
         {
-            watcher.Stream.Enqueue(watcher);
+            watcher.Stream.Queue.Enqueue(watcher);
             storeLock.Signal(watcher.Stream);
             if (watcher.Buffer.SizeBytes > options.NotifiedBytesMax)
             {
@@ -198,10 +198,10 @@ internal sealed class WatchDelivery(StoreLock storeLock, MvccStore mvcc, WatchRe
     {
         if (watcher.State == WatcherState.Unsynced)
         {
-            stream.HistoryTurns++;
+            stream.Queue.HistoryTurns++;
         }
         else if (watcher.State == WatcherState.Synced
-            && stream.HistoryTurns - watcher.ReadySince > stream.WatchersPeak)
+            && stream.Queue.HistoryTurns - watcher.ReadySince > stream.WatchersPeak)
         {
             StarvedTotal++;
         }
@@ -229,7 +229,7 @@ internal sealed class WatchDelivery(StoreLock storeLock, MvccStore mvcc, WatchRe
                 stream.Unread.Clear();
             }
 
-            stream.Postpone(watcher);
+            stream.Queue.Postpone(watcher);
             response = default;
             return false;
         }
@@ -327,7 +327,7 @@ internal sealed class WatchDelivery(StoreLock storeLock, MvccStore mvcc, WatchRe
     {
         watcher.BecomeCanceled(compacted);
         CanceledTotal++;
-        watcher.Stream.Enqueue(watcher);
+        watcher.Stream.Queue.Enqueue(watcher);
         registry.PromiseDeferredProgress(watcher.Stream);
         storeLock.Signal(watcher.Stream);
     }

@@ -254,7 +254,7 @@ internal sealed class WatchRegistry(StoreLock storeLock, MvccStore mvcc, StoreOp
         if (watcher.HasWork)
         {
             stream.Answers.DeferProgress();
-            stream.Enqueue(watcher);
+            stream.Queue.Enqueue(watcher);
         }
 
         // The revision at creation, even if the response is read later: a watcher from the current revision starts

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Vigil.Seams;
 
 namespace Vigil.Core;
 
@@ -22,30 +21,16 @@ namespace Vigil.Core;
 /// </remarks>
 public sealed class WatchStream : IDisposable
 {
-    private const int FirstBatchLength = 4;
-
     /// <summary>The unread responses that a stream may have even if the watches have no memory left.</summary>
     private const int FewUnread = 16;
 
     private readonly StoreLock _lock;
     private readonly WatchRegistry _registry;
     private readonly WatchDelivery _delivery;
+    private readonly EventBatch _batch = new();
 
     /// <summary>Serializes the public reads, which use buffers of the stream outside the store's lock.</summary>
     private readonly object _reading = new();
-
-    /// <summary>The watchers with work, in the order in which they get their turns.</summary>
-    private readonly LinkedList<Watcher> _ready = new();
-
-    /// <summary>Those at the front of <see cref="_ready"/> that must wait until progress was reported.</summary>
-    private readonly LinkedList<Watcher> _waiting = new();
-
-    /// <summary>The first revision that one of them may have to deliver.</summary>
-    private long _waitingFrom = long.MaxValue;
-    private Event[] _batch = new Event[FirstBatchLength];
-
-    /// <summary>The number of events in the last response.</summary>
-    private int _batched;
 
     internal WatchStream(
         StoreLock storeLock,
@@ -62,6 +47,7 @@ public sealed class WatchStream : IDisposable
         Number = number;
         MaxWatchers = maxWatchers;
         Answers = new StreamAnswers(registry.Memory.Tally);
+        Queue = new WatcherQueue(Answers);
         registry.Memory.CountStream(1);
     }
 
@@ -257,9 +243,9 @@ public sealed class WatchStream : IDisposable
         }
 
         ReturnBorrowed();
-        if (_batch.Length > FirstBatchLength && !_registry.Memory.KeepsSpares)
+        if (!_registry.Memory.KeepsSpares)
         {
-            _batch = new Event[FirstBatchLength];
+            _batch.Trim();
         }
     }
 
@@ -355,6 +341,9 @@ public sealed class WatchStream : IDisposable
     /// <summary>The pending responses other than events.</summary>
     internal StreamAnswers Answers { get; }
 
+    /// <summary>The watchers that have something to deliver.</summary>
+    internal WatcherQueue Queue { get; }
+
     /// <summary>The maximum number of watchers at a time.</summary>
     internal int MaxWatchers { get; }
 
@@ -385,75 +374,13 @@ public sealed class WatchStream : IDisposable
     /// <summary>The highest number of watchers so far.</summary>
     internal int WatchersPeak { get; set; }
 
-    /// <summary>How often a watcher got a turn to read history.</summary>
-    internal long HistoryTurns { get; set; }
-
-    /// <summary>How often a watcher in the queue was passed over because it must wait for progress.</summary>
-    internal long PassedOver { get; private set; }
-
-    internal bool HasWork => Answers.HasWork || HasReady;
+    internal bool HasWork => Answers.HasWork || !Queue.IsEmpty;
 
     /// <summary>Whether no watcher has events to read, now or from history.</summary>
-    internal bool IsIdle => !HasReady && BehindCount == 0;
-
-    private bool HasReady => _ready.Count + _waiting.Count > 0;
-
-    internal void Enqueue(Watcher watcher)
-    {
-        if (watcher.IsReady)
-        {
-            return;
-        }
-
-        watcher.ReadySince = HistoryTurns;
-        _ready.AddLast(watcher.Turn);
-    }
-
-    /// <summary>Gives a watcher that has to wait for memory the next turn again.</summary>
-    internal void Postpone(Watcher watcher)
-    {
-        HistoryTurns -= watcher.State == WatcherState.Unsynced ? 1 : 0;
-        _ready.AddFirst(watcher.Turn);
-    }
+    internal bool IsIdle => Queue.IsEmpty && BehindCount == 0;
 
     /// <summary>Releases the events of the last borrowed response. Used by the reader only.</summary>
-    internal void ReturnBorrowed()
-    {
-        Array.Clear(_batch, 0, _batched);
-        _batched = 0;
-    }
-
-    /// <summary>
-    /// Takes the first watcher with work from the queue; if progress is pending, the first one that blocks it.
-    /// </summary>
-    internal Watcher? Dequeue()
-    {
-        var last = Answers.Promised > 0 ? Answers.Promised : long.MaxValue;
-        if (_waitingFrom <= last)
-        {
-            _waitingFrom = long.MaxValue;
-            while (_waiting.Last is { } latest)
-            {
-                _waiting.RemoveLast();
-                _ready.AddFirst(latest);
-            }
-        }
-
-        while (_ready.First is { } next)
-        {
-            _ready.RemoveFirst();
-            if (next.Value.UnreadFrom <= last)
-            {
-                return next.Value;
-            }
-
-            PassedOver++;
-            _waiting.AddLast(next);
-            _waitingFrom = Math.Min(_waitingFrom, next.Value.UnreadFrom);
-        }
-
-        return null;
-    }
+    internal void ReturnBorrowed() => _batch.Clear();
 
     internal void Forget(Watcher watcher)
     {
@@ -470,26 +397,14 @@ public sealed class WatchStream : IDisposable
 
     internal Memory<Event> Drain(Watcher watcher, int maxEvents, long lastRevision)
     {
-        // Release the events of the last response, and the memory that one large revision needed.
-        if (_batch.Length > maxEvents)
-        {
-            _batch = new Event[FirstBatchLength];
-        }
-        else
-        {
-            ReturnBorrowed();
-        }
-
         var maxRevision = Answers.Promised > 0 ? Answers.Promised : long.MaxValue;
-        var taken = watcher.Buffer.Drain(ref _batch, maxEvents, Math.Min(maxRevision, lastRevision));
-        Invariant.Holds(taken > 0, "The watcher's buffer returned no events.");
+        var events = _batch.Fill(watcher.Buffer, maxEvents, Math.Min(maxRevision, lastRevision));
         if (!_registry.Memory.KeepsSpares)
         {
             watcher.Buffer.Trim();
         }
 
-        _batched = taken;
-        return _batch.AsMemory(0, taken);
+        return events;
     }
 
     internal void DropAll()
@@ -504,7 +419,6 @@ public sealed class WatchStream : IDisposable
         _registry.Memory.CountStream(-1);
         Watchers.Clear();
         Answers.Clear();
-        _ready.Clear();
-        _waiting.Clear();
+        Queue.Clear();
     }
 }

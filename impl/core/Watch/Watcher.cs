@@ -85,7 +85,7 @@ internal sealed class Watcher
 
     public bool IsReady => Turn.List is not null;
 
-    /// <summary>The stream's <see cref="WatchStream.HistoryTurns"/> when the watcher entered that queue.</summary>
+    /// <summary>The stream's <see cref="WatcherQueue.HistoryTurns"/> when the watcher entered that queue.</summary>
     public long ReadySince { get; set; }
 
     /// <summary>True if the watcher may need events from history.</summary>

@@ -6,7 +6,7 @@ namespace Vigil.Core;
 internal sealed class WatcherMemory(long maxBytes)
 {
     /// <summary>A stream with its empty queues, and the state of a waiting reader.</summary>
-    private const int StreamBytes = 1600;
+    private const int StreamBytes = 1664;
 
     /// <summary>A watcher with its options, its empty buffer, and its places in its stream and its group.</summary>
     private const int WatcherBytes = 664;

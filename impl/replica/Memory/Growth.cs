@@ -39,7 +39,7 @@ internal readonly record struct Growth(long Items, long KeyBytes, long ValueByte
 
     private static Growth Of(Op op, WatchableStore store) => op switch
     {
-        PutOp put => new Growth(1, put.Key.Length, put.Value.Length + store.CountKeptBytes(put)),
+        PutOp put => new Growth(1, put.Key.Length, put.Value.Length + store.Costs.CountKeptBytes(put)),
         DeleteRangeOp delete => Of(delete.Range),
         RangeOp read => Of(read.Range),
         TxnOp txn => Of(txn, store),

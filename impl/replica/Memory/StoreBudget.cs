@@ -52,14 +52,15 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
     public long CheckOperands(Op write)
     {
         var maxCompared = Math.Min(ComparedBytesMax, store.Options.AnswerBytesMax);
-        if (write is TxnOp txn && !store.ComparesAtMost(txn, maxCompared))
+        if (write is TxnOp txn && !store.Costs.ComparesAtMost(txn, maxCompared))
         {
             throw new InsufficientMemoryException(
                 $"the transaction compares more than {maxCompared} bytes of values, which is the limit for a"
                 + " transaction that writes; compare revisions, or fewer keys");
         }
 
-        var (kept, maxKept) = (store.CountKeptBytes(write), Math.Max(SmallKeptBytes, store.Options.AnswerBytesMax / 8));
+        var kept = store.Costs.CountKeptBytes(write);
+        var maxKept = Math.Max(SmallKeptBytes, store.Options.AnswerBytesMax / 8);
         return kept <= maxKept
             ? kept
             : throw new InsufficientMemoryException(

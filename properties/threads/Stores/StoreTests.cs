@@ -42,8 +42,8 @@ public sealed class StoreTests
         .Operation(Revisions, (store, revision) => store.Contains(epoch: 1, revision), "Contains")
         .Operation(store => store.SizeBytes)
         .Operation(store => store.IndexBytes)
-        .Operation(Keys, (store, key) => store.CountKeptBytes(SmallStore.Touch(key)))
-        .Operation(store => store.ComparesAtMost(SmallStore.Swap("x", "y"), bytes: 1))
+        .Operation(Keys, (store, key) => store.Costs.CountKeptBytes(SmallStore.Touch(key)))
+        .Operation(store => store.Costs.ComparesAtMost(SmallStore.Swap("x", "y"), bytes: 1))
         .Operation(store => store.ReadStats());
 
     [Simulated(Executions = 250)]

@@ -87,7 +87,7 @@ internal sealed class CoreStream(WatchableStore store, ModelStore model, bool bo
 
             if (!_waiting.IsCompleted)
             {
-                _historyTurnsWhenIdle = _stream.HistoryTurns;
+                _historyTurnsWhenIdle = _stream.Queue.HistoryTurns;
                 _checker.Idle();
             }
 
@@ -134,7 +134,7 @@ internal sealed class CoreStream(WatchableStore store, ModelStore model, bool bo
             return;
         }
 
-        var isUpToDate = _stream.HistoryTurns == _historyTurnsWhenIdle;
+        var isUpToDate = _stream.Queue.HistoryTurns == _historyTurnsWhenIdle;
         _checker.Check(response.From(isUpToDate ? EventSource.Writes : EventSource.Unknown), revisionBefore);
         _callbacks.GetValueOrDefault(response.WatchId)?.Invoke(response);
         if (response is Model.WatchResponse.Events { Items: var events } && events[0].Revision < events[^1].Revision)

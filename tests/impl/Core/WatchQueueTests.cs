@@ -30,7 +30,7 @@ public sealed class WatchQueueTests
         var progress = kinds.FindIndex(said => said.Kind == WatchResponseKind.Progress);
         Assert.Equal(Watchers, progress);
         Assert.Equal(Watchers + 1 + Watchers, kinds.Count);
-        Assert.InRange(stream.PassedOver, Watchers / 2, 2 * Watchers);
+        Assert.InRange(stream.Queue.PassedOver, Watchers / 2, 2 * Watchers);
     }
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class WatchQueueTests
             Assert.True(stream.Cancel(id));
         }
 
-        Assert.Equal(0, stream.PassedOver);
+        Assert.Equal(0, stream.Queue.PassedOver);
         var events = new List<long>();
         while (stream.TryRead(out var response))
         {
