@@ -30,8 +30,11 @@ internal sealed record FaultTally
     /// <summary>What a check has left out, each with the reason.</summary>
     public MarkCounts LeftOut { get; } = new();
 
-    /// <summary>The situations that aimed faults have caused.</summary>
-    public SituationTally Situations { get; } = new();
+    /// <summary>The situations that an execution records.</summary>
+    public ExecutionSituations Situations { get; } = new();
+
+    /// <summary>The situations of the executions that were added.</summary>
+    public SituationTally SituationTotals { get; } = new();
 
     /// <summary>Whether a disturbance has injected a fault. Split data doesn't count.</summary>
     public bool HasInjected => Injected.All.Count > (Injected[Split] > 0 ? 1 : 0);
@@ -41,12 +44,12 @@ internal sealed record FaultTally
         ? $"no machine is named {string.Join(" or ", unknown.Select(static name => $"\"{name}\""))}; correct the name"
         : Disturbances.Missing.FirstOrDefault() is { } idle
         ? $"{idle} never injected a fault; await it while a machine runs, and give network faults two ends"
-        : Expected.Missing.FirstOrDefault() ?? Situations.Shortfall;
+        : Expected.Missing.FirstOrDefault() ?? SituationTotals.Shortfall;
 
     /// <summary>The failure message of a test that has a <see cref="Gap"/>.</summary>
     public static string Unchecked(string gap) => $"The test checked too little: {gap.TrimEnd('.')}.";
 
-    /// <summary>Adds the counts of another execution.</summary>
+    /// <summary>Adds the counts of an execution.</summary>
     public void Add(FaultTally other)
     {
         Injected.Add(other.Injected);
@@ -55,7 +58,7 @@ internal sealed record FaultTally
         Names.Add(other.Names);
         Expected.Add(other.Expected);
         Advice.Add(other.Advice);
-        Situations.Add(other.Situations);
+        SituationTotals.Add(other.Situations);
         LeftOut.Add(other.LeftOut);
     }
 
@@ -67,7 +70,7 @@ internal sealed record FaultTally
             yield return $"injected {(Injected.All.Count == 0 ? "nothing" : Join(Injected, "{1:n0} {0}"))}";
         }
 
-        if (Situations.Describe() is { } situations)
+        if (SituationTotals.Describe() is { } situations)
         {
             yield return situations;
         }

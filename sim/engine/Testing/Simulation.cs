@@ -134,7 +134,7 @@ public static class Simulation
         if (found is not { } failure)
         {
             // One input of a property can check nothing, although the other inputs do.
-            var gap = hasUnseededInput ? result?.Faults.Situations.Shortfall : result?.Incomplete;
+            var gap = hasUnseededInput ? result?.Faults.SituationTotals.Shortfall : result?.Incomplete;
             return gap is not null ? throw new InvalidOperationException(FaultTally.Unchecked(gap))
                 : result is null || recorded is not null ? null
                 : result with { Warnings = settings.Warn(name, [.. result.Faults.Advice.All.Keys]) };

@@ -34,49 +34,18 @@ internal sealed record SituationTally
             + $"executions, but the check needs {expected.Count:n0}. Look for calls that always fail."))
         .FirstOrDefault();
 
-    /// <summary>Begins to count the situations of one execution.</summary>
-    public void Begin(IEnumerable<string> situations)
+    /// <summary>Counts an execution, if it is sampled.</summary>
+    public void Add(ExecutionSituations execution)
     {
-        _executions = 1;
-        foreach (var situation in situations)
-        {
-            _occurred.Add(situation, 0);
-        }
-    }
-
-    /// <summary>Records that a situation occurred in this execution.</summary>
-    /// <returns>False if the situation had already occurred.</returns>
-    public bool Record(string situation)
-    {
-        var isFirst = _occurred[situation] == 0;
-        _occurred.Add(situation, isFirst ? 1 : 0);
-        return isFirst;
-    }
-
-    /// <summary>Records a requirement of this execution. The highest share of a situation applies.</summary>
-    public void Require(string situation, int percent) =>
-        _required.Add(situation, Math.Max(0, percent - _required[situation]));
-
-    /// <summary>Records whether a situation occurred, and the chance that it must have in this execution.</summary>
-    public void Expect(string situation, bool hasOccurred, int percent)
-    {
-        _executions = 1;
-        _occurred.Add(situation, hasOccurred ? 1 : 0);
-        _expected.Add(situation, percent);
-    }
-
-    /// <summary>Adds the counts of other executions, unless they have not begun to count.</summary>
-    public void Add(SituationTally other)
-    {
-        if (other._executions == 0)
+        if (!execution.IsSampled)
         {
             return;
         }
 
-        _occurred.Add(other._occurred);
-        _required.Add(other._required);
-        _expected.Add(other._expected);
-        _executions += other._executions;
+        _occurred.Add(execution.Occurred);
+        _required.Add(execution.Required);
+        _expected.Add(execution.Expected);
+        _executions++;
     }
 
     /// <summary>Describes the counts for a result line; null if the test has no situations.</summary>
