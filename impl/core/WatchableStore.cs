@@ -70,6 +70,9 @@ public sealed class WatchableStore
     /// <summary>The open watch streams. Guarded by the lock, except in the single-threaded simulator.</summary>
     internal IReadOnlyCollection<WatchStream> Streams => _registry.Streams;
 
+    /// <summary>The keys and their history. Guarded by the lock, except in the single-threaded simulator.</summary>
+    internal MvccStore Content => _mvcc;
+
     /// <inheritdoc cref="StoreWriter.OnWritten"/>
     internal Action<ReadOnlySpan<Event>>? OnWritten
     {

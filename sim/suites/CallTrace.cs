@@ -21,7 +21,7 @@ internal static partial class CallTrace
     public static List<TraceStep> Of(IReadOnlyList<TraceLine> events, Finding? failure)
     {
         var lines = new List<TraceLine>();
-        var indexes = new List<int>();
+        var indexes = new List<List<int>>();
         var shown = events.SkipLast(failure is null ? 0 : 1).Select(WithoutShortLatency).Index();
         foreach (var (index, line) in shown.Where(static one => !IsFraming(one.Item)))
         {
@@ -30,11 +30,12 @@ internal static partial class CallTrace
                 && response.Call == request.Call)
             {
                 lines[^1] = previous with { What = $"{previous.What} … {line.What}", Message = line.Message };
+                indexes[^1].Add(index);
             }
             else
             {
                 lines.Add(line);
-                indexes.Add(index);
+                indexes.Add([index]);
             }
         }
 
@@ -47,7 +48,8 @@ internal static partial class CallTrace
             var isMarked = subjects.Exists(subject => first.What.Contains(subject, StringComparison.Ordinal));
             var what = isMarked || first.What.Length <= MaxLineLength ? first.What : $"{first.What[..MaxLineLength]}…";
             var line = first with { What = times == 1 ? what : $"{what} ({times} times)" };
-            trace.Add(TraceStep.Of(line, isMarked, indexes[start]));
+            int[] described = [.. indexes.Slice(start, times).SelectMany(static some => some)];
+            trace.Add(TraceStep.Of(line, isMarked, described[0]) with { LaterEvents = described[1..] });
             start += times;
         }
 

@@ -93,6 +93,31 @@ public sealed class BrowserTests
         await AssertQuietAsync(browser, file.Path);
     }
 
+    [Theory]
+    [InlineData("ApplyTwice")]
+    [InlineData("IgnoreEpoch.Histories")]
+    [Trait("Category", "Tools")]
+    public async Task A_small_window_shows_the_whole_text_of_a_row_together_with_its_state(string bug)
+    {
+        var explained = Explained.Of(Explained.Stored(bug));
+        var longest = explained.Data.Moments.MaxBy(moment => moment.Text.Length)!;
+        using var file = explained.ToFile();
+        await using var browser = await Browser.OpenAsync(file.Path, width: 1280, height: 800);
+
+        await browser.EvaluateAsync($"document.querySelector('[data-moment=\"{longest.Id}\"]').click()");
+        var text = await browser.TextAsync("document.getElementById('here').textContent");
+        Assert.Contains(longest.Text, text, StringComparison.Ordinal);
+        Assert.Equal("true", await browser.TextAsync("""
+            ['here', 'state'].map(id => document.getElementById(id).getBoundingClientRect())
+              .every(box => box.top >= 0 && box.bottom <= innerHeight && box.height > 0)
+            """));
+
+        await browser.EvaluateAsync("document.getElementById('next').focus()");
+        await browser.PressAsync("Home");
+        Assert.StartsWith("step 1 of ", await browser.TextAsync(Position), StringComparison.Ordinal);
+        await AssertQuietAsync(browser, file.Path);
+    }
+
     [Fact]
     [Trait("Category", "Tools")]
     public async Task The_page_of_a_correct_Raft_execution_marks_nothing()

@@ -52,7 +52,7 @@ internal sealed class Explained
         return pipeline.Report(scope, found, new ActiveMutant(bug));
     }
 
-    /// <summary>Explains a schedule, and fails unless each step of its printed trace has a moment of its own.</summary>
+    /// <summary>Explains a schedule, and checks that each step of its printed trace has its moment and its state.</summary>
     public static Explained WithCheckedSteps(Schedule schedule)
     {
         var run = schedule.Run(keepsTrace: true);
@@ -71,6 +71,7 @@ internal sealed class Explained
         Assert.True(
             run.Holds || (moments[data.Target].Step is > 0 and var step && trace[step - 1].IsMarked),
             "The violation is at no marked step.");
+        StateBesideSteps.Check(data);
         return new Explained(data);
     }
 

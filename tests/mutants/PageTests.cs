@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+using Google.Protobuf;
 using Vigil.Sim.Engine;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Suites;
@@ -21,6 +23,8 @@ public sealed class PageTests
     [InlineData("ApplyTwice")]
     [InlineData("ForgetRights.Auth")]
     [InlineData("SkipUpToDate.Raft")]
+    [InlineData("IgnoreEpoch.Histories")]
+    [InlineData("ShareBatch.Store")]
     public void Recording_an_execution_does_not_change_it(string bug)
     {
         var (plain, recorded) = (Explained.Stored(bug).Run(), Explained.Stored(bug).Run(keepsTrace: true));
@@ -41,6 +45,31 @@ public sealed class PageTests
         var states = Explained.Of(Explained.Stored("ForgetRights.Auth")).Nodes.Changes.Select(change => change.State);
         Assert.Contains(states, state => state.Role == "leader");
         Assert.Contains(states, state => state.Auth.StartsWith("auth on", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void The_page_of_a_restore_has_the_fault_the_keys_and_the_positions()
+    {
+        var page = Explained.WithCheckedSteps(Explained.Stored("IgnoreEpoch.Histories")).Data;
+        var rows = Assert.Single(page.Panels.OfType<RowPanels>()).Changes.Select(change => change.Row.Name).ToList();
+        Assert.All(
+            ["^revision$", "^key ", "^watcher ", "^saved position$"],
+            name => Assert.Contains(rows, row => Regex.IsMatch(row, name)));
+        Assert.Contains(page.Moments, one => one.Kind == MomentKind.Fault && one.Text.Contains("the operator"));
+    }
+
+    [Theory]
+    [InlineData(false, 1, "get k", "got 1 pair, ok at 2")]
+    [InlineData(true, 0, "count k", "got the count 1, ok at 2")]
+    public void The_label_of_a_read_says_what_it_asked_for(bool countOnly, int pairs, string request, string response)
+    {
+        var read = new Api.RangeRequest { Key = ByteString.CopyFromUtf8("k"), CountOnly = countOnly };
+        var found = new Api.RangeResponse { Header = new() { Revision = 2 }, Count = 1 };
+        found.Kvs.AddRange(Enumerable.Repeat(new Api.KeyValue(), pairs));
+        Assert.Equal((request, response), (LabelOf(read), LabelOf(found)));
+
+        string LabelOf(IMessage message) =>
+            MessageText.Read("/etcdserverpb.KV/Range", message == read, message.ToByteArray(), "Range").Text;
     }
 
     [Fact]

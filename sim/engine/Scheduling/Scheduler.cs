@@ -39,6 +39,9 @@ internal sealed class Scheduler(ChoiceStream choices)
     /// <summary>The lane whose step is running; null between steps.</summary>
     public Lane? Current { get; private set; }
 
+    /// <summary>The log that follows states for a report; null if no report needs them.</summary>
+    internal MessageLog? StateLog { get; set; }
+
     /// <summary>Called after each step with its lane; null for no callback.</summary>
     internal Action<Lane>? OnStep { get; set; }
 

@@ -18,7 +18,7 @@ internal sealed class TraceRecorder
     /// <summary>Rewrites the lines of a report in the terms of a protocol. By default, nothing changes.</summary>
     public Func<IReadOnlyList<TraceLine>, IReadOnlyList<TraceLine>> Rewrite { get; set; } = static lines => lines;
 
-    public void Add(string who, string text) => _added.Add(Line(Messages.Here(), who, text));
+    public void Add(string who, string text) => _added.Add(Line(Messages.Noted(), who, text));
 
     /// <summary>The recorded events, in order.</summary>
     public IReadOnlyList<TraceLine> Lines(SimNetwork network) =>

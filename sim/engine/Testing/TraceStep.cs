@@ -11,6 +11,9 @@ namespace Vigil.Sim.Engine;
 /// </param>
 internal sealed record TraceStep(string Text, bool IsMarked, string Who, string What, int Event)
 {
+    /// <summary>The later events of a test that it describes too, such as a response.</summary>
+    public IReadOnlyList<int> LaterEvents { get; init; } = [];
+
     /// <summary>Creates the step that prints an event.</summary>
     public static TraceStep Of(TraceLine line, bool isMarked, int index) =>
         new($"{line}", isMarked, line.Who, line.What, index);

@@ -54,7 +54,7 @@ internal sealed class Execution : ConformanceCheck
 
         if (trace is not null)
         {
-            _scheduler.OnStep = lane => trace.Add(lane, Digest());
+            _scheduler.OnStep += lane => trace.Add(lane, Digest());
         }
 
         _faults = CreateInjector(_network);

@@ -62,7 +62,7 @@ internal sealed class EmbeddedHistories(SimWorld world, WorkloadRandom random) :
             await world.Delay(TimeSpan.FromSeconds(1));
         }
 
-        world.Log(EmbeddedApp.Name, _app.IsStopping ? "stops, and starts again" : "loses power, and starts again");
+        world.Log(EmbeddedApp.Name, $"{TraceLine.Fault}{(_app.IsStopping ? "stops" : "loses power")}, and restarts");
         _app.Crash();
         _app.Disk = disk;
         await _app.StartAsync(static _ => { });

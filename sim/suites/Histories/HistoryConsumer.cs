@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using System.Text.Json;
 using Vigil.Client;
 using Vigil.Core;
 using Vigil.Embedded;
 using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Suites;
@@ -67,6 +69,13 @@ internal sealed class HistoryConsumer(SimWorld world, string name, FollowerKind 
     public bool IsConnecting { get; set; }
 
     public bool IsRunning => _running is { Process.IsAlive: true, Task.IsCompleted: false };
+
+    /// <summary>Its state, for the report.</summary>
+    public StateRow[] Rows =>
+    [
+        new($"{this}", "last revision seen", Revision?.ToString(CultureInfo.InvariantCulture) ?? "none"),
+        new($"{this}", "saved position", _saved?.Position is { } saved ? $"next revision {saved.NextRevision}" : null),
+    ];
 
     /// <summary>Starts to follow, from what was saved.</summary>
     public void Start(IHistoryHost host)

@@ -1,5 +1,6 @@
 using Vigil.Core;
 using Vigil.Embedded;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
@@ -61,6 +62,8 @@ internal sealed class HistoryTest(SimWorld world, WorkloadRandom random, IHistor
 
     private async Task RunRoundsAsync()
     {
+        StateRow.Follow(world.Scheduler.StateLog, () => _consumers.SelectMany(static one => one.Rows));
+
         // The simulation begins in the year 2000.
         await host.StartAsync(TimeSpan.FromDays(365 * random.OneOf("years", [27, 56])));
         await WriteAsync(least: 1);
@@ -204,7 +207,7 @@ internal sealed class HistoryTest(SimWorld world, WorkloadRandom random, IHistor
             var replacement = fault < 5
                 ? random.OneOf("replacement", _replacements)
                 : new("deletes the directory", host.DeleteAsync, HistoryPoint.Empty, Compacted: 0, Skips: false);
-            world.Note($"the operator {replacement.Text} of revision {replacement.Point.Revision}");
+            world.Note($"{TraceLine.Fault}the operator {replacement.Text} of revision {replacement.Point.Revision}");
             await ReplaceAsync(replacement, isDoubtful: false);
             return true;
         }
@@ -229,7 +232,7 @@ internal sealed class HistoryTest(SimWorld world, WorkloadRandom random, IHistor
         await world.Delay(TimeSpan.FromSeconds(1));
         var isKilled = random.Chance("survivor is killed", 30);
         point = hasUncommitted ? point.After(uncommitted) : point;
-        world.Note($"the operator forces a cluster at revision {point.Revision}");
+        world.Note($"{TraceLine.Fault}the operator forces a cluster at revision {point.Revision}");
 
         // The lost members may have given the survivor's uncommitted revisions to other writes. A killed member doesn't
         // know whether its last entries were committed.

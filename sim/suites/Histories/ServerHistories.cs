@@ -95,7 +95,7 @@ internal sealed class ServerHistories : IHistoryHost
 
     public async Task RestartAsync()
     {
-        _living.ForEach(_cluster.Kill);
+        KillLiving();
         await _world.Delay(TimeSpan.FromMilliseconds(_random.OneOf("downtime", [10, 3000])));
         _living.ForEach(static member => member.Start());
         await WaitForLeaderAsync();
@@ -136,7 +136,7 @@ internal sealed class ServerHistories : IHistoryHost
     public async Task ForceAsync(bool isKilled)
     {
         var survivor = _survivor ?? throw new InvalidOperationException("No member is isolated.");
-        _living.ForEach(_cluster.Kill);
+        KillLiving();
         await (isKilled ? Task.CompletedTask : survivor.StopAsync());
         _cluster.Kill(survivor);
         BlockSurvivor(survivor, isBlocked: false);
@@ -163,7 +163,7 @@ internal sealed class ServerHistories : IHistoryHost
 
     private async Task ReplaceAsync(List<(MemberHost Member, ServerIdentity Identity, DiskImage Disk)> members)
     {
-        _living.ForEach(_cluster.Kill);
+        KillLiving();
         await _world.Delay(TimeSpan.FromSeconds(1));
         foreach (var (member, identity, disk) in members)
         {
@@ -174,6 +174,12 @@ internal sealed class ServerHistories : IHistoryHost
 
         _living = members.ConvertAll(static one => one.Member);
         await WaitForLeaderAsync();
+    }
+
+    private void KillLiving()
+    {
+        _living.ForEach(_cluster.Kill);
+        _living.ForEach(member => _world.Log(member.Name, $"{TraceLine.Fault}is killed"));
     }
 
     /// <summary>The flags give a new cluster the ID of the first one.</summary>

@@ -3,6 +3,7 @@ using Vigil.Api;
 using Vigil.Client;
 using Vigil.Client.Caching;
 using Vigil.Core;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Harness;
 
 namespace Vigil.Sim.Suites;
@@ -122,7 +123,7 @@ internal static class ReadInterference
     private static void Replace(InterferenceTest test, WatchableStore store, bool keepsClusterId)
     {
         var server = test.Server;
-        test.World.Note($"starts the server with a store at revision {store.CurrentRevision}");
+        test.World.Note($"{TraceLine.Fault}starts the server with a store at revision {store.CurrentRevision}");
         server.Kill(isSilent: false);
         server.Identity = server.Identity with { ClusterId = server.Identity.ClusterId + (keepsClusterId ? 0UL : 1UL) };
         server.Restore(store);

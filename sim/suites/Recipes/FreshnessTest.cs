@@ -2,6 +2,7 @@ using Vigil.Client;
 using Vigil.Client.Concurrency;
 using Vigil.Core;
 using Vigil.Seams;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
@@ -124,7 +125,8 @@ internal sealed class FreshnessTest
             .OfType<Task>()
             .ToList();
 
-        _world.Note($"the store goes from revision {server.Store.CurrentRevision} to {store.CurrentRevision}");
+        var (from, to) = (server.Store.CurrentRevision, store.CurrentRevision);
+        _world.Note($"{TraceLine.Fault}the store goes from revision {from} to {to}");
         server.Kill(isSilent: false);
         await _world.Delay((1 + _random.Below("downtime", 3)) * Second);
         server.Identity = server.Identity with { ClusterId = server.Identity.ClusterId + (keepsClusterId ? 0UL : 1UL) };

@@ -1,6 +1,7 @@
 using Vigil.Client;
 using Vigil.Core;
 using Vigil.Seams;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 
@@ -59,6 +60,7 @@ internal sealed class QuietResetTest(SimWorld world, WorkloadRandom random)
 
         server.Restore(new WatchableStore(store.ReadSnapshot().Value));
         server.Start();
+        world.Log(server.Name, $"{TraceLine.Fault}restarts with {(isReset ? "an earlier" : "the same")} store");
         await StartAsync(views, percent: 100);
         await world.Delay(ProgressTime);
         Check(views, store, isReset);

@@ -46,6 +46,7 @@ internal sealed class StoreTest : IStoreTarget
         };
         _store = new WatchableStore(
             options.ToStoreOptions() with { AnswerBytesMax = _draw.OneOf("answer bytes", AnswerSizes) });
+        StateRow.Follow(world.Scheduler.StateLog, () => StateRow.Of("store", _store));
         _runner = new StoreRunner(this, _model, Fail);
         _schema = new SchemaRandom(_draw, () => Now.Revision) { Variations = _draw };
         _isLogged = _draw.Chance("through the log", 50);

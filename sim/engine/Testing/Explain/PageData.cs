@@ -8,7 +8,7 @@ internal sealed record PageData
     /// <summary>The maximum number of moments, which keeps a page far below two megabytes.</summary>
     public const int MaxMoments = 3000;
 
-    /// <summary>The length at which texts are truncated. A replay shows them in full.</summary>
+    /// <summary>The length at which texts are truncated, if they would make the page too large.</summary>
     private const int MaxText = 240;
 
     /// <summary>The name of the test; empty for Vigil's own suites.</summary>
@@ -75,6 +75,12 @@ internal sealed record PageData
 
     /// <summary>Truncates a long text.</summary>
     public static string Cut(string text) => text.Length <= MaxText ? text : text[..MaxText] + " …";
+
+    /// <summary>Truncates the texts of moments only if they are too long together. A replay has them whole.</summary>
+    public static IReadOnlyList<Moment> Fit(IReadOnlyList<Moment> moments) =>
+        moments.Sum(static moment => (long)moment.Text.Length) <= MaxMoments * MaxText
+            ? moments
+            : [.. moments.Select(static moment => moment with { Text = Cut(moment.Text) })];
 }
 
 /// <summary>Panels that a simulation adds to the page.</summary>
@@ -108,7 +114,23 @@ internal sealed record PageLane(string Name, string Label);
 /// <param name="What">What happened.</param>
 /// <param name="IsMarked">Whether the printed trace marks it.</param>
 /// <param name="Moment">The moment that the line describes.</param>
-internal sealed record PageLine(int Number, string Who, string What, bool IsMarked, int Moment);
+internal sealed record PageLine(int Number, string Who, string What, bool IsMarked, int Moment)
+{
+    /// <summary>The step's last moment before the next step begins. The page shows the state there.</summary>
+    public int End { get; private init; }
+
+    /// <summary>Gives each line its <see cref="End"/>.</summary>
+    public static IReadOnlyList<PageLine> WithEnds(IReadOnlyList<Moment> moments, IEnumerable<PageLine> lines)
+    {
+        var all = lines.ToList();
+        return [.. all.Zip(all.Skip(1).Select(static next => next.Moment).Append(moments.Count), WithEnd)];
+
+        PageLine WithEnd(PageLine line, int next) => line with
+        {
+            End = moments.Take(line.Moment..next).LastOrDefault(one => one.Step == line.Number)?.Id ?? line.Moment,
+        };
+    }
+}
 
 /// <summary>A fault and the processes that it affects.</summary>
 /// <param name="Effect">The effect on them.</param>

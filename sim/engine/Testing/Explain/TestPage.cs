@@ -60,7 +60,9 @@ internal static class TestPage
         var momentOf = kept.GroupBy(static moment => (int)moment.Seq).ToDictionary(
             static line => line.Key,
             line => (line.FirstOrDefault(moment => moment.Order == lines[line.Key].Place.Order) ?? line.Last()).Id);
-        var stepOf = steps.Index().ToDictionary(static step => step.Item.Event, static step => step.Index + 1);
+        var stepOf = steps
+            .SelectMany(static (step, index) => step.LaterEvents.Prepend(step.Event).Select(line => (line, index + 1)))
+            .ToDictionary();
 
         // Machines and threads of a test may share memory, so every moment can be a cause.
         Moment[] moments =
@@ -69,7 +71,6 @@ internal static class TestPage
             {
                 Step = stepOf.GetValueOrDefault((int)moment.Seq),
                 Source = momentOf.GetValueOrDefault(lines[(int)moment.Seq].Source ?? -1, -1),
-                Text = PageData.Cut(moment.Text),
                 IsCausal = true,
             }),
         ];
@@ -78,14 +79,13 @@ internal static class TestPage
             Violations = message is null ? [] : [new PageViolation("", "", message, 1)],
             Choices = choices,
             Lanes = [.. OrderLanes(moments).Select(static lane => new PageLane(lane, lane))],
-            Moments = moments,
+            Moments = PageData.Fit(moments),
             LeftOut = all.Count - moments.Length,
             Target = message is null ? -1 : moments.Length - 1,
-            Story =
-            [
-                .. steps.Where(step => momentOf.ContainsKey(step.Event)).Select(step => new PageLine(
-                    stepOf[step.Event], step.Who, PageData.Cut(step.What), step.IsMarked, momentOf[step.Event])),
-            ],
+            Story = PageLine.WithEnds(
+                moments,
+                steps.Where(step => momentOf.ContainsKey(step.Event)).Select(step => new PageLine(
+                    stepOf[step.Event], step.Who, PageData.Cut(step.What), step.IsMarked, momentOf[step.Event]))),
         };
     }
 

@@ -216,7 +216,7 @@ internal sealed class HistoryRecorder(TimeProvider time, int serverDrift = 0)
     {
         if (!_isOver)
         {
-            _notes.Add(Log is null ? note : note with { Place = Log.Here() });
+            _notes.Add(Log is null ? note : note with { Place = Log.Noted() });
         }
     }
 }

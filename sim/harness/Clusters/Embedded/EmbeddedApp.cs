@@ -62,6 +62,11 @@ internal sealed class EmbeddedApp(Scheduler scheduler, WorldOptions world, Actio
     /// <summary>Starts a new process, which opens the store and passes it to <paramref name="onOpened"/>.</summary>
     public Task StartAsync(Action<VigilStore> onOpened)
     {
+        if (_process is null)
+        {
+            StateRow.Follow(scheduler.StateLog, () => StateRow.Of(Name, Process.IsAlive ? _engine?.Store : null));
+        }
+
         _process = scheduler.NewProcess(Name);
         _process.OnFailure = Failed;
         _process.Clock.Jump(-ClockLag);

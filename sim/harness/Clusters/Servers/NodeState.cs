@@ -43,17 +43,12 @@ internal sealed record NodeState(string Name, string Role, long Term = 0, long C
         };
     }
 
-    /// <summary>Returns a callback for each step, which adds the changed states of members to a log.</summary>
-    public static Action<Lane> Record(IReadOnlyList<MemberHost> members, MessageLog log)
+    /// <summary>Shows the states of members in the report.</summary>
+    public static void Follow(MessageLog log, IReadOnlyList<MemberHost> members)
     {
         Dictionary<string, NodeState> latest = [];
-        return _ =>
-        {
-            foreach (var state in members.Select(Of).Where(state => state != latest.GetValueOrDefault(state.Name)))
-            {
-                log.Observe(latest[state.Name] = state);
-            }
-        };
+        log.Follow(() => members.Select(Of).Where(state => state != latest.GetValueOrDefault(state.Name))
+            .Select(state => latest[state.Name] = state));
     }
 
     /// <remarks>It takes no lock of the store, because tests run other calls whenever that lock is released.</remarks>

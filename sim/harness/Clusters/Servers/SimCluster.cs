@@ -24,6 +24,13 @@ internal sealed class SimCluster : IServers
     private SimCluster(Scheduler scheduler, SimNetwork network, ClusterPlan plan)
     {
         (_scheduler, _network, Plan) = (scheduler, network, plan with { OnForged = OnForged });
+        if (scheduler.StateLog is { } log)
+        {
+            NodeState.Follow(log, _members);
+            StateRow.Follow(log, () => _servers.Where(static server => server.IsRunning)
+                .SelectMany(static server => StateRow.Of(server.Name, server.Store)));
+        }
+
         if (plan.World.Members == 0)
         {
             _servers.Add(InMemory = new MemoryHost(scheduler, network, plan));
@@ -41,10 +48,6 @@ internal sealed class SimCluster : IServers
         }
 
         _members.ForEach(static member => member.Start());
-        if (network.Log is { Facts: not null } log)
-        {
-            scheduler.OnStep += NodeState.Record(_members, log);
-        }
     }
 
     /// <summary>The ID that the initial members give their cluster; 0 for an in-memory server.</summary>

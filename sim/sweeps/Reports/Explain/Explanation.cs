@@ -41,7 +41,11 @@ internal static class Explanation
             ? OfHistory(run, report, log)
             : OfEvents(run);
         var facts = Place(run.Facts, page.Moments).ToList();
-        IPanels?[] panels = [.. page.Panels, PathHistory.Of(facts, run.Failure?.Law), NodePanels.Of(facts)];
+        IPanels?[] panels =
+        [
+            page.Panels.SingleOrDefault() ?? (IPanels?)PathHistory.Of(facts, run.Failure?.Law) ?? RowPanels.Of(facts),
+            NodePanels.Of(facts),
+        ];
         var failureFirst = run.Findings.OrderBy(finding => !run.Setup.Counts(finding.Law));
         var isOfStates = run.Setup.Suite is StateSuite;
         return page with
@@ -83,14 +87,11 @@ internal static class Explanation
             Choices = run.Choices.Count,
             Lanes = LanesOf(history, kept, ServerNames.First(report.Workload.World)),
             Keys = keys.All,
-            Moments = [.. kept.Select(moment => moment with { Text = PageData.Cut(moment.Text) })],
+            Moments = PageData.Fit(kept),
             LeftOut = moments.Count - kept.Count,
             Target = CausalPast.Target(kept, report, run.Trace),
-            Story =
-            [
-                .. run.Trace.Select((step, index) =>
-                    new PageLine(index + 1, step.Who, step.What, step.IsMarked, Timeline.FindMoment(kept, step).Id)),
-            ],
+            Story = PageLine.WithEnds(kept, run.Trace.Select((step, index) =>
+                new PageLine(index + 1, step.Who, step.What, step.IsMarked, Timeline.FindMoment(kept, step).Id))),
             Faults = FaultsOf(history, momentOf, kept.Count),
             Panels = [new StorePanels(report.Order is not null, RevisionsOf(report, kept), [.. watches])],
         };

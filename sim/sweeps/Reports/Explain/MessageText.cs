@@ -17,6 +17,9 @@ internal sealed record MessageText(string Text, IReadOnlyList<KeyRange> Ranges, 
     /// <summary>Whether the message can be omitted from a page, such as a heartbeat without new information.</summary>
     public bool IsRoutine { get; private init; }
 
+    /// <summary>Whether the message asks a server to create a watch.</summary>
+    public bool CreatesWatch { get; private init; }
+
     private static readonly SortedDictionary<string, (MessageParser Request, MessageParser Response)> Parsers =
         new(StringComparer.Ordinal)
         {
@@ -79,21 +82,19 @@ internal sealed record MessageText(string Text, IReadOnlyList<KeyRange> Ranges, 
             : Plain($"{name}: {(StatusCode)proven.Code}, {proven.Detail}");
     }
 
-    private static MessageText Read(string method, bool isRequest, byte[] payload, string name)
+    /// <summary>Describes a request or a response of a method with a short name.</summary>
+    internal static MessageText Read(string method, bool isRequest, byte[] payload, string name)
     {
         if (!Parsers.TryGetValue(method, out var parsers))
         {
-            return Plain($"{name}: {payload.Length} bytes");
+            return Plain($"{name}: {(isRequest ? "request" : "response")}");
         }
 
         var parser = isRequest ? parsers.Request : parsers.Response;
         return parser.ParseFrom(payload) switch
         {
             Api.PutRequest put => new($"put {Words(put.Key)}={Words(put.Value)}", [One(put.Key)], 0),
-            Api.RangeRequest range => new(
-                $"get {Range(range.Key, range.RangeEnd)}{(range.Revision > 0 ? $" at {range.Revision}" : "")}",
-                [Range(range.Key, range.RangeEnd)],
-                0),
+            Api.RangeRequest range => new(Describe(range), [Range(range.Key, range.RangeEnd)], 0),
             Api.DeleteRangeRequest delete => new(
                 $"delete {Range(delete.Key, delete.RangeEnd)}", [Range(delete.Key, delete.RangeEnd)], 0),
             Api.TxnRequest txn => new(
@@ -107,7 +108,7 @@ internal sealed record MessageText(string Text, IReadOnlyList<KeyRange> Ranges, 
             Api.WatchRequest watch => OfWatch(watch),
             Api.WatchResponse response => OfWatch(response),
             Api.PutResponse put => Answer("put", put.Header),
-            Api.RangeResponse range => Answer($"got {range.Kvs.Count} pairs,", range.Header),
+            Api.RangeResponse range => Answer($"got {Describe(range)},", range.Header),
             Api.DeleteRangeResponse delete => Answer($"deleted {delete.Deleted},", delete.Header),
             Api.TxnResponse txn => Answer(txn.Succeeded ? "txn: then," : "txn: else,", txn.Header),
             Api.CompactionResponse compact => Answer("compacted", compact.Header),
@@ -128,6 +129,23 @@ internal sealed record MessageText(string Text, IReadOnlyList<KeyRange> Ranges, 
         };
     }
 
+    private static string Describe(Api.RangeRequest range)
+    {
+        var isFiltered = range.MinModRevision != 0 || range.MaxModRevision != 0
+            || range.MinCreateRevision != 0 || range.MaxCreateRevision != 0;
+        return $"{(range.CountOnly ? "count" : "get")} {Range(range.Key, range.RangeEnd)}"
+            + (range.Revision > 0 ? $" at {range.Revision}" : "")
+            + (range.KeysOnly ? ", keys only" : "")
+            + (range.Limit > 0 ? $", limit {range.Limit}" : "")
+            + (isFiltered ? ", filtered by revision" : "");
+    }
+
+    /// <summary>The count includes the keys that the request has left out.</summary>
+    private static string Describe(Api.RangeResponse range) =>
+        range.Kvs.Count == range.Count ? $"{range.Count} {(range.Count == 1 ? "pair" : "pairs")}"
+        : range.Kvs.Count == 0 ? $"the count {range.Count}"
+        : $"{range.Kvs.Count} of {range.Count} pairs";
+
     private static string Hex(ulong member) => member.ToString("x", CultureInfo.InvariantCulture);
 
     private static MessageText Answer(string what, Api.ResponseHeader header) =>
@@ -139,7 +157,8 @@ internal sealed record MessageText(string Text, IReadOnlyList<KeyRange> Ranges, 
             $"watch {Range(request.CreateRequest.Key, request.CreateRequest.RangeEnd)} "
             + (request.CreateRequest.StartRevision == 0 ? "from now" : $"from {request.CreateRequest.StartRevision}"),
             [Range(request.CreateRequest.Key, request.CreateRequest.RangeEnd)],
-            0),
+            0)
+        { CreatesWatch = true },
         Api.WatchRequest.RequestUnionOneofCase.CancelRequest => Plain($"cancel watch {request.CancelRequest.WatchId}"),
         _ => Plain("request progress"),
     };

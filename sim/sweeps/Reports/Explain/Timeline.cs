@@ -189,6 +189,7 @@ internal sealed class Timeline
                 Keys = keys,
                 Message = message.Id,
                 IsRoutine = words.IsRoutine,
+                IsBroken = words.CreatesWatch && _report.Violations.Any(one => IsRequestOf(one, message, words)),
             };
             Add(message.Sent, sent);
             if (message.Ended is { } ended)
@@ -203,6 +204,12 @@ internal sealed class Timeline
             }
         }
     }
+
+    /// <summary>Where a watch starts or resumes often causes its violation, but only its messages show that.</summary>
+    private bool IsRequestOf(Violation violation, MessageRecord message, MessageText words) =>
+        violation.Watch is { } id && _report.History.Watches[id] is var watch
+        && message.From == LaneOf(watch.Client) && words.Ranges.Contains(watch.Request.Range)
+        && message.Sent.Seq >= watch.Invoked && message.Sent.Seq < (violation.Seq ?? long.MaxValue);
 
     /// <summary>
     /// Shows each write just before the server's first message that reflects it. It happened then or earlier, and

@@ -29,6 +29,7 @@ function renderLanes() {
   lanesView.labels.clear();
   lanesView.shapes = [];
   lanesView.row = row;
+  lanesView.laneWidth = laneWidth;
 
   const picture = drawing("svg", { width, height, "aria-hidden": "true" });
   picture.append(definitions());
@@ -59,7 +60,7 @@ function renderLanes() {
 function hintOf(shown) {
   const hidden = data.moments.length - shown.length;
   return [
-    "Events are in the order in which they happened.",
+    "Events are in the order in which they happened. Select a row for its full text.",
     data.moments.length > data.story.length ? "The numbered rows are the steps of the trace." : "",
     shown.some(moment => moment.kind === "write") ? "◆ marks a write, at the latest possible moment." : "",
     hidden > 0 ? `Filters hide ${plural(hidden, "event")}.` : "",
@@ -268,8 +269,9 @@ function moveLanesCursor() {
   const label = lanesView.labels.get(view.cursor)?.lastChild;
   const x = label?.offsetLeft ?? box.scrollLeft;
   if (label && isWhole(data.moments[view.cursor])) {
-    box.scrollLeft = Math.min(x - 24, x + label.offsetWidth + 12 - box.clientWidth);
-  } else if (x < box.scrollLeft || x + laneWidthMin / 2 > box.scrollLeft + box.clientWidth) {
-    box.scrollLeft = x - box.clientWidth / 2;
+    box.scrollLeft = Math.min(x - 24 - gutter, x + label.offsetWidth + 12 - box.clientWidth);
+  } else if (x < box.scrollLeft + gutter || x + laneWidthMin / 2 > box.scrollLeft + box.clientWidth) {
+    // Whole lanes scroll out of view, so that no title is cut.
+    box.scrollLeft = lanesView.laneWidth * Math.round((x - box.clientWidth / 2) / lanesView.laneWidth);
   }
 }

@@ -38,9 +38,14 @@ function placeOf(id) {
     : before ? `after step ${before.number}` : "before the first step";
 }
 
-/** The moment with which a panel compares the state at the cursor: the step before it; −1 for none. */
+/** The moment whose state the panels show. For a step, it is the end of the step, such as the response to a call. */
+function stateMoment() {
+  return data.story[stepsByMoment.get(view.cursor)]?.end ?? view.cursor;
+}
+
+/** The moment with which a panel compares that state: the end of the step before it; −1 for none. */
 function previousMoment() {
-  return data.story.findLast(line => line.moment < view.cursor)?.moment ?? -1;
+  return data.story.findLast(line => line.end < view.cursor)?.end ?? -1;
 }
 
 const view = {

@@ -115,8 +115,20 @@ function setCursor(id) {
   byId("slider").value = String(Math.max(0, lastStepAt(id)));
   byId("slider").setAttribute("aria-valuetext", `${position}: ${wordsOf(moment)}`);
   byId("position").textContent = position;
+  renderHere(moment);
   moveLanesCursor();
   panels.forEach(panel => panel.move());
+}
+
+/** Shows the full text of a row, and how its step ends. */
+function renderHere(moment) {
+  const end = data.moments[stateMoment()];
+  const last = data.moments.findLast(other => other.step === moment.step);
+  const isOpen = stepsByMoment.has(moment.id) && last.id > end.id;
+  byId("here").replaceChildren(
+    element("b", {}, placeOf(moment.id)), ` ${wordsOf(moment)}`,
+    end === moment || end.text === moment.text ? "" : ` … ${shortWordsOf(end)}`,
+    isOpen ? element("p", { class: "hint" }, `Still in progress. It ends after step ${data.story[lastStepAt(last.id)].number}.`) : "");
 }
 
 /** Moves to a moment, and scrolls the window to its row. */
@@ -145,12 +157,11 @@ function wireStepper() {
   const keys = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -1, ArrowDown: 1, Home: -Infinity, End: Infinity };
   document.addEventListener("keydown", event => {
     const isLanes = event.target === byId("lanes");
-    const isSideways = event.key === "ArrowLeft" || event.key === "ArrowRight";
+    const isByRow = event.key === "ArrowUp" || event.key === "ArrowDown";
     const isTaken = event.target === byId("slider") || event.altKey || event.ctrlKey || event.metaKey;
     const isScroller = event.target.classList?.contains("scroll") && !isLanes;
-    if (event.key in keys && !isTaken && !isScroller && (isLanes || isSideways)) {
+    if (event.key in keys && !isTaken && !isScroller && (isLanes || !isByRow)) {
       event.preventDefault();
-      const isByRow = event.key === "ArrowUp" || event.key === "ArrowDown";
       moveBy(keys[event.key], isByRow ? data.moments.map(moment => moment.id) : undefined);
     }
   });

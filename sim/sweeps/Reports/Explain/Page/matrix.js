@@ -2,7 +2,7 @@
 
 const matrixView = { timed: [] };
 
-document.querySelector("main").prepend(element("section", { "aria-labelledby": "matrix-title" },
+byId("sections").prepend(element("section", { "aria-labelledby": "matrix-title" },
   element("h2", { id: "matrix-title" }, store.watches.length > 0 ? "What the watches delivered" : "What was written"),
   element("p", { class: "hint", id: "matrix-hint" }),
   element("div", { class: "scroll", tabindex: "0", role: "group", "aria-labelledby": "matrix-title" },
@@ -134,7 +134,7 @@ function moveMatrixCursor() {
     made.classList.toggle("current", moment === view.cursor);
   }
 
-  const revision = revisionAt(view.cursor);
+  const revision = revisionAt(stateMoment());
   for (const head of document.querySelectorAll("#matrix th.revision")) {
     head.classList.toggle("now", Number(head.dataset.revision) === revision);
   }

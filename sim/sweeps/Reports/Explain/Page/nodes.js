@@ -17,7 +17,7 @@ for (const { moment, state } of nodeChanges) {
 byId("story").before(element("section", { id: "nodes", "aria-labelledby": "nodes-title" }));
 panels.push({ move: renderNodes });
 if (hasLogs) {
-  document.querySelector("main").prepend(element("section", { "aria-labelledby": "logs-title" },
+  byId("sections").prepend(element("section", { "aria-labelledby": "logs-title" },
     element("h2", { id: "logs-title" }, "What the nodes have in their logs"),
     element("p", { class: "hint" }, "Each cell is the term of an entry at the current step. The first row is expected:"
       + " the entry that was first committed. Filled cells are committed on that node."),
@@ -45,10 +45,10 @@ function renderNodes() {
     { ...attributes, class: before.has(state.name) && before.get(state.name)[field] !== state[field] ? "changed" : null },
     state.role === "down" && field !== "role" ? "" : String(state[field]));
   byId("nodes").replaceChildren(
-    element("h3", { id: "nodes-title" }, `State of the ${hasLogs ? "nodes" : "members"}: ${placeOf(view.cursor)}`),
+    element("h3", { id: "nodes-title" }, hasLogs ? "Nodes" : "Members"),
     element("table", {},
       element("thead", {}, element("tr", {}, ...["", ...fields].map(name => element("th", { scope: "col" }, name)))),
-      element("tbody", {}, ...nodesAt(view.cursor).flatMap(state => [
+      element("tbody", {}, ...nodesAt(stateMoment()).flatMap(state => [
         element("tr", {}, element("th", { scope: "row" }, state.name), ...fields.map(field => cell(state, field))),
         state.auth ? element("tr", { class: "auth" }, cell(state, "auth", { colspan: fields.length + 1 })) : null,
       ]))));
@@ -57,13 +57,13 @@ function renderNodes() {
 function renderLogs() {
   const last = Math.max(...nodeChanges.flatMap(change => [...logOf(change.state).keys()].slice(-1)), 1);
   const indexes = Array.from({ length: last }, (_, offset) => offset + 1);
-  const expected = new Map([...committedEntries].filter(([, entry]) => entry.moment <= view.cursor));
+  const expected = new Map([...committedEntries].filter(([, entry]) => entry.moment <= stateMoment()));
   const row = (name, cellOf) => element("tr", {}, element("th", { scope: "row" }, name), ...indexes.map(cellOf));
   byId("logs").replaceChildren(
     element("thead", {}, row("index", index => element("th", { scope: "col" }, String(index)))),
     element("tbody", {},
       row("expected", index => element("td", { class: "expected" }, String(expected.get(index)?.term ?? ""))),
-      ...nodesAt(view.cursor).filter(state => isLaneShown(state.name)).map(state => {
+      ...nodesAt(stateMoment()).filter(state => isLaneShown(state.name)).map(state => {
         const log = logOf(state);
         return row(`${state.name} (${state.role})`, index => entryCell(state, index, log.get(index), expected.get(index)));
       })));

@@ -33,23 +33,31 @@ function stateAt(cursor) {
 }
 
 function renderState() {
-  const [before, now] = [stateAt(previousMoment()), stateAt(view.cursor)];
+  const [before, now] = [stateAt(previousMoment()), stateAt(stateMoment())];
   const keys = [...new Set([...before.keys(), ...now.keys()])].sort();
   const shown = keys.filter(key => isKeyShown([key]));
   const differs = keys.filter(key => before.get(key)?.mod !== now.get(key)?.mod);
   byId("state").replaceChildren(
-    element("h3", { id: "state-title" }, `State at revision ${revisionAt(view.cursor)}`),
-    element("p", { class: "here" }, element("b", {}, placeOf(view.cursor)), ` ${wordsOf(data.moments[view.cursor])}`),
+    element("h3", { id: "state-title" }, `State at revision ${revisionAt(stateMoment())}`),
     shown.length === 0 ? "" : element("table", {},
       element("thead", {}, element("tr", {},
         ...["", "key", "value", "version", "mod"].map(name => element("th", { scope: "col" }, name)))),
       element("tbody", {}, ...shown.map(key => stateRow(key, before.get(key), now.get(key))))),
+    ...store.watches.filter(watch => watch.begins <= stateMoment() && isLaneShown(watch.lane)).map(positionOf),
     element("p", { class: "hint" }, [
       now.size === 0 ? "The store is empty." : "",
       shown.length < keys.length ? `Filters hide ${plural(keys.length - shown.length, "key")}.` : "",
       differs.length > 0 ? `Changed since the previous step: ${differs.join(", ")}.` : "",
       store.isCertified ? "" : "No order explains all responses; this is what each response claims.",
     ].join(" ")));
+}
+
+/** Describes the last item that a watch has delivered. */
+function positionOf(watch) {
+  const last = watch.delivered.findLast(item => item.moment <= stateMoment() && item.kind !== "resumed");
+  const position = !last ? "not created yet" : last.kind === "created" ? `created at revision ${last.revision}`
+    : last.kind === "ended" ? last.text : `has delivered revision ${last.revision}`;
+  return element("p", { class: "position" }, `watch ${watch.id} of ${laneLabels.get(watch.lane) ?? watch.lane}: ${position}`);
 }
 
 function stateRow(key, before, now) {
