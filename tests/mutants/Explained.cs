@@ -52,7 +52,7 @@ internal sealed class Explained
         return pipeline.Report(scope, found, new ActiveMutant(bug));
     }
 
-    /// <summary>Explains a schedule, and checks that each step of its printed trace has its moment and its state.</summary>
+    /// <summary>Explains a schedule, and checks the moment and the state of each step of its printed trace.</summary>
     public static Explained WithCheckedSteps(Schedule schedule)
     {
         var run = schedule.Run(keepsTrace: true);

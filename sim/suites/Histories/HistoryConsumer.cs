@@ -74,6 +74,7 @@ internal sealed class HistoryConsumer(SimWorld world, string name, FollowerKind 
     public StateRow[] Rows =>
     [
         new($"{this}", "last revision seen", Revision?.ToString(CultureInfo.InvariantCulture) ?? "none"),
+        new($"{this}", "snapshot", _view is { } view ? $"{string.Join(' ', view.Contents)} @{view.Revision}" : null),
         new($"{this}", "saved position", _saved?.Position is { } saved ? $"next revision {saved.NextRevision}" : null),
     ];
 

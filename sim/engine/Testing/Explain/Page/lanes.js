@@ -237,7 +237,7 @@ function wordsOf(moment) {
     case "arrive": return `${lane} receives: ${moment.text}`;
     case "lost": return `Lost on the way to ${lane}: ${moment.text}`;
     case "write": return `Revision ${moment.revision} is written: ${moment.text}`;
-    case "fault": return `Fault: ${moment.text}`;
+    case "fault": return `${moment.fault < 0 ? `${lane}, fault` : "Fault"}: ${moment.text}`;
     default: return `${lane}: ${moment.text}`;
   }
 }

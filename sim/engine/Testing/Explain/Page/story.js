@@ -5,7 +5,7 @@ const storyView = { lines: [] };
 panels.push({ move: moveStoryCursor });
 
 function renderStory() {
-  const list = element("ol", { class: data.story.some(line => line.who.length > 24) ? "long-names" : null });
+  const list = element("ol", { class: data.story.some(line => line.who.length > 16) ? "long-names" : null });
   const violating = data.moments[data.target]?.step;
   for (const line of data.story) {
     const isViolation = line.number === violating;

@@ -56,7 +56,7 @@ function renderState() {
 function positionOf(watch) {
   const last = watch.delivered.findLast(item => item.moment <= stateMoment() && item.kind !== "resumed");
   const position = !last ? "not created yet" : last.kind === "created" ? `created at revision ${last.revision}`
-    : last.kind === "ended" ? last.text : `has delivered revision ${last.revision}`;
+    : last.kind !== "event" ? last.text : `has delivered revision ${last.revision}`;
   return element("p", { class: "position" }, `watch ${watch.id} of ${laneLabels.get(watch.lane) ?? watch.lane}: ${position}`);
 }
 
