@@ -2,6 +2,7 @@ using Vigil.Core;
 using Vigil.Raft;
 using Vigil.Sim.Engine;
 using Vigil.Sim.Harness;
+using Vigil.Sim.Testing;
 using Vigil.Storage;
 using Vigil.Tests.Impl.Storage;
 using Xunit;
@@ -73,6 +74,50 @@ public sealed class ScriptedFindingTests
 
             var append = log.AppendAsync(null, [OnDisk.Entry(21, bytes: 5_000)], sync: true).AsTask();
             return await Record.ExceptionAsync(() => append) is null;
+        }));
+
+    [Fact]
+    public void Segments_before_a_replaced_tail_are_deleted() => Check("LogKeptAfterReplacedTail", () =>
+        OnSmallDisk(async (image, log, _) =>
+        {
+            // The three segments begin at the indexes 1, 11 and 8.
+            await log.AppendAsync(new HardState(1, 0, 5), [.. Enumerable.Range(1, 10).Select(Entry)], sync: true);
+            await log.CutAsync();
+            await log.AppendAsync(new HardState(2, 0, 7), [OnDisk.Entry(7, term: 2)], sync: true);
+            await log.CutAsync();
+
+            await log.SaveSnapshotAsync(OnDisk.Snapshot(7, term: 2));
+            await log.CompactAsync(keepFrom: 8);
+            return image.Names.Count(name => FileNames.ReadSegment(name) is not null) == 1;
+
+            static Entry Entry(int index) => OnDisk.Entry(index);
+        }));
+
+    /// <summary>A copy needs both other members as witnesses, and the slow one always lags behind the writes.</summary>
+    [Fact]
+    [Trait("Category", "Slow")]
+    public void A_copy_is_verified_while_writes_continue() => Check("CompareOnlyCurrent", () =>
+        Enumerable.Range(1, 5).All(seed =>
+        {
+            var isVerified = false;
+            var report = TestExecution.Run(RunAsync, new RandomWalk((ulong)seed), TestBounds.Of(VigilCluster.Options));
+            Assert.Null(report.Broken);
+            return isVerified;
+
+            async Task RunAsync(SimWorld world)
+            {
+                var cluster = SimCluster.Start(
+                    world, new WorldOptions { Members = 3, MemberSyncsMs = [0, 0, 400], Tuning = Tuning.CorruptCheck });
+                await world.Delay(TimeSpan.FromSeconds(20));
+                var node = cluster.Members[0].Node!;
+                node.Verification.NoteCopy(node.Status.Applied);
+                for (var writes = 0; writes < 300 && !isVerified; writes++)
+                {
+                    await node.ProposeAsync(new WriteCommand(new PutOp("k", "v")), default);
+                    await world.Delay(TimeSpan.FromMilliseconds(50));
+                    isVerified = !node.Verification.IsCopy;
+                }
+            }
         }));
 
     /// <summary>The remaining member crashes at many times after it has begun to remove the other.</summary>
