@@ -66,7 +66,8 @@ internal sealed class Law
 
     /// <summary>A watch delivers nothing from before its start revision.</summary>
     public static Law NothingBelowStart { get; } = new(
-        nameof(NothingBelowStart), "A watch delivers nothing below its start revision.");
+        nameof(NothingBelowStart),
+        "A watch delivers no event below its start revision. Its progress is at most one revision below the start.");
 
     /// <summary>Compaction errors are reported exactly when history is missing.</summary>
     public static Law CompactionError { get; } = new(
@@ -119,7 +120,7 @@ internal sealed class Law
     /// <summary>Compaction frees memory.</summary>
     public static Law MemoryFreed { get; } = new(
         nameof(MemoryFreed),
-        "After a compaction and a scrub, a store uses as much memory as a new store with the same content.");
+        "After a compaction and a scrub, a store uses only the memory and files that its content needs.");
 
     /// <summary>Automatic compaction keeps the configured history.</summary>
     public static Law HistoryKept { get; } = new(
@@ -136,7 +137,8 @@ internal sealed class Law
     /// <summary>Equal hashes mean equal histories.</summary>
     public static Law HashRight { get; } = new(
         nameof(HashRight),
-        "A hash at a revision covers the history up to it and nothing later, and is the same on every member.");
+        "A hash at a revision covers the history up to it and nothing later, and is the same on every member "
+        + "and in every snapshot.");
 
     /// <summary>Status reports are accurate.</summary>
     public static Law Reported { get; } = new(
@@ -169,7 +171,7 @@ internal sealed class Law
     public static Law Answered { get; } = new(
         nameof(Answered),
         "A member responds to every request within the request timeout, possibly with an error, "
-        + "whatever its disk and the other members do.");
+        + "whatever its disk and the other members do. A call with several steps gets one timeout for each.");
 
     /// <summary>The client library respects its user's deadlines.</summary>
     public static Law InTime { get; } = new(
@@ -194,7 +196,7 @@ internal sealed class Law
         nameof(Available),
         "While one member of three or more is lost and everything else works, clients that know another member are "
         + "served. Their writes and reads complete, and their watches continue, whatever membership changes an "
-        + "operator requests meanwhile. A short fault that only causes delays makes no call fail, "
+        + "operator requests meanwhile. Delays of up to one second in total make no call fail, "
         + "except a write at a member that catches up by a snapshot.");
 
     /// <summary>Once faults are healed, everything is delivered.</summary>
@@ -217,7 +219,9 @@ internal sealed class Law
 
     /// <summary>No resources are leaked.</summary>
     public static Law NoLeak { get; } = new(
-        nameof(NoLeak), "At the end no task, watcher, stream or timer is left, and no queue has exceeded its limit.");
+        nameof(NoLeak),
+        "At the end no task, watcher, stream or timer is left, and no queue has exceeded its limit. An idle server "
+        + "keeps no state for departed clients.");
 
     /// <summary>The code's internal invariants hold.</summary>
     public static Law InvariantHeld { get; } = new(
