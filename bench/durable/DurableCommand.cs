@@ -12,7 +12,7 @@ internal static class DurableCommand
         {
             Console.Error.WriteLine(
                 "usage: durable <vigil.dll> [rounds] [part] [members]: build impl/cli in Release first, and install "
-                + "etcd-server; parts are puts, recovery, elections, starts, memory, sizes, securing and observing, "
+                + "etcd-server; parts are puts, starts, memory, sizes, securing and observing, "
                 + "and on request large, which needs 45 GB of disk");
             return 2;
         }
@@ -23,16 +23,6 @@ internal static class DurableCommand
         {
             int[] members = args.Length > 3 ? [int.Parse(args[3], CultureInfo.InvariantCulture)] : [1, 3];
             await Puts.CompareAsync(plan, members);
-        }
-
-        if (part is "" or "recovery")
-        {
-            await Recovery.CompareAsync(plan, [10_000, 100_000, 300_000]);
-        }
-
-        if (part is "" or "elections")
-        {
-            await Elections.CompareAsync(plan);
         }
 
         if (part is "" or "starts")

@@ -39,9 +39,6 @@ internal abstract record Step
     /// <summary>Sends requests with any options, which <see cref="RequestGenerator"/> derives from a seed.</summary>
     internal sealed record Send([property: Size] int Count, KeySpan Keys, int Seed) : Step;
 
-    /// <summary>Sends one request.</summary>
-    internal sealed record Call(Model.Request Request) : Step;
-
     /// <summary>Revokes the oldest lease.</summary>
     internal sealed record Revoke : Step;
 

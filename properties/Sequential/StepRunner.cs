@@ -67,7 +67,6 @@ internal sealed class StepRunner(Target target, ModelStore model, SequentialResu
         Step.Delete(var keys, var prevKv) => SendAsync(new DeleteRangeRequest(keys.ToRange()) { PrevKv = prevKv }),
         Step.Get(var keys, var at) => SendAsync(new RangeRequest(keys.ToRange()) { Revision = at.In(model.State) }),
         Step.Send send => SendAsync(send),
-        Step.Call call => _requests.SendAsync(call.Request),
         Step.Revoke => _requests.SendAsync(new LeaseRevokeRequest(_leases.TryDequeue(out var lease) ? lease : -1)),
         Step.Expire when target is CoreTarget => Task.CompletedTask,
         Step.Expire expire => new ExpiryScenario(target, model, _requests).RunAsync(expire),

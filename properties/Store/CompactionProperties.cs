@@ -2,6 +2,9 @@ using System.Runtime.CompilerServices;
 using FsCheck;
 using FsCheck.Fluent;
 using Vigil.Core;
+using Vigil.Properties.Sequential;
+using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
 using Vigil.Sim.Suites;
 using Vigil.Tests.Support;
 using Xunit;
@@ -24,9 +27,9 @@ public sealed class CompactionProperties
 
     [SeededProperty(MaxTest = 100)]
     public Property A_compacted_store_holds_only_what_can_be_read_or_delivered() =>
-        Prop.ForAll(RandomRequests.Sequence(400).Shrinking(), HoldsOnlyWhatIsLeft);
+        Prop.ForAll(Gen.Choose(0, int.MaxValue - 1).Select(seed => new Case(400, seed)).Shrinking(), HoldsWhatIsLeft);
 
-    private static Property HoldsOnlyWhatIsLeft(RequestSequence requests)
+    private static Property HoldsWhatIsLeft(Case requests)
     {
         var store = new WatchableStore();
         var changes = new List<M.Change>();
@@ -183,5 +186,27 @@ public sealed class CompactionProperties
         var store = new WatchableStore();
         store.Put(new PutOp("a", "b"));
         return store.SizeBytes - 2;
+    }
+
+    /// <summary>Requests over a few keys, with compactions and with a lease that ends now and then.</summary>
+    private sealed record Case([property: Size] int Count, int Seed)
+    {
+        public IEnumerable<(M.Request Request, M.StepResult Step)> OnModel()
+        {
+            var (state, random) = (M.State.Initial, new WorkloadRandom(new ChoiceStream(new RandomWalk((ulong)Seed))));
+            for (var i = 0; i < Count; i++)
+            {
+                M.Request request = random.Below("kind", 24) switch
+                {
+                    0 => new M.CompactRequest(state.Revision - random.Below("kept", 7)),
+                    1 => new M.LeaseRevokeRequest(1),
+                    < 5 => new M.LeaseGrantRequest(1, 60),
+                    _ => new RequestGenerator(random, state, new KeySpan(0, 8), lease: 1).Generate(),
+                };
+                var step = state.Step(request);
+                state = step.Next;
+                yield return (request, step);
+            }
+        }
     }
 }

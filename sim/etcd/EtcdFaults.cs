@@ -79,7 +79,4 @@ public enum EtcdFaults
     All = DelayedRead | Disconnect | Compaction | LostResponse | Crash | LeaseExpiry | Restart | LeaderChange
         | LaggingMember | PartitionedMember | CrashAnywhere | Pause | HalfOpen | QuorumLoss | NoSpace | BoundaryData
         | Stop | FrozenMember | ClockJump,
-
-    /// <summary>Another name for <see cref="All"/>.</summary>
-    Recommended = All,
 }

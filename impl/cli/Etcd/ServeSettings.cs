@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using Fastenshtein;
 using Vigil.Cli.Serve;
 
@@ -13,16 +12,11 @@ internal sealed class ServeSettings
 {
     private const string Prefix = "ETCD_";
     private const string ConfigFlag = "--config-file";
-    private const string CountFlag = "--snapshot-count";
-    private const string BytesFlag = "--snapshot-bytes";
     private const string DirectoryFlag = "--data-dir";
     private const string MemoryFlag = "--in-memory";
 
     /// <summary>The most edits by which a variable differs from the one that it is taken to misspell.</summary>
     private const int MaxTypos = 2;
-
-    /// <summary>From here on --snapshot-bytes is usually reached before this number of entries.</summary>
-    private const long MaxEntries = 1_000_000;
 
     private readonly FlagNames _names;
     private readonly SortedDictionary<string, Given> _given = new(StringComparer.Ordinal);
@@ -204,15 +198,6 @@ internal sealed class ServeSettings
 
                 _warnings.Add(sentence);
             }
-        }
-
-        // An early release counted bytes. Such a value only means that snapshots are taken less often.
-        if (_given.TryGetValue(CountFlag, out var count) && !_given.ContainsKey(BytesFlag)
-            && long.TryParse(count.Value, CultureInfo.InvariantCulture, out var entries) && entries >= MaxEntries)
-        {
-            _warnings.Add(
-                $"{count.Place}: this is a number of WAL entries, and {BytesFlag} is usually reached first; to specify"
-                + $" bytes, use {BytesFlag}");
         }
     }
 }

@@ -17,7 +17,6 @@ internal static class Examples
         ["audit diff"] = ["audit diff --vigil /usr/local/bin/vigil --rounds 20"],
         ["audit replay"] = ["audit replay docs/audit/tombstone.story.json --etcd /usr/bin/etcd --runs 10"],
         ["audit shrink"] = ["audit shrink audits/…/Unique.story.json --etcd /usr/bin/etcd --seconds 60"],
-        ["bench"] = ["bench", "bench --rounds 9"],
         ["check"] = ["check MyTests.dll"],
         ["compare"] = ["compare", "compare --seeds 5 -n 1000"],
         ["exhaust"] =
@@ -29,18 +28,12 @@ internal static class Examples
         ],
         ["explain"] = ["explain failures/RepeatAfterSync-*.schedule.json -o page.html"],
         ["merge"] = ["merge sweeps/one --out sweeps/one/merged.json", "merge sweeps/one --partial -w json"],
-        ["etcd-bugs"] =
-        [
-            "etcd-bugs --list", "etcd-bugs --out etcd-bugs", "etcd-bugs --seeds 5 --exhibit 15220 18089 jetcd",
-            "etcd-bugs --strategy Random Pct3 Surw -w json",
-        ],
+        ["etcd-bugs"] = ["etcd-bugs --list"],
         ["bugs"] =
         [
             "bugs --seeds 3", "bugs --mutant SplitRevision --strategy Random Pct3 Pos",
             "bugs --seeds 1 --shrink", "bugs --refresh sim/mutants/schedules",
         ],
-        ["raft"] =
-            ["raft", "raft -n 100000 --members 5 --strategy Pct3", "raft --mutants -n 1000", "raft --mutant VoteTwice"],
         ["replay"] =
         [
             "replay failures/RepeatAfterSync-*.schedule.json",

@@ -8,8 +8,7 @@ namespace Vigil.Sim.Cli;
 internal static class SimCommand
 {
     /// <summary>The commands that measure Vigil and its simulator.</summary>
-    public static readonly IReadOnlyList<string> MaintainerCommands =
-        ["raft", "bugs", "etcd-bugs", "compare", "bench", "score"];
+    public static readonly IReadOnlyList<string> MaintainerCommands = ["bugs", "etcd-bugs", "compare", "score"];
 
     private static readonly HelpPage Help = new(ThisProgram.Name, static command => command is RootCommand
         ? $"For the options and examples of a command: {ThisProgram.Name} <command> --help"
@@ -78,11 +77,9 @@ internal static class SimCommand
             SweepCommand.Create(),
             MergeCommand.Create(),
             ExhaustCommand.Create(),
-            RaftCommand.Create(),
             MutantsCommand.Create(),
             EtcdBugsCommand.Create(),
             CompareCommand.Create(),
-            BenchCommand.Create(),
             ScoreCommand.Create(),
             AuditCommand.Create(),
             ScoreWorkerCommand.Create(),

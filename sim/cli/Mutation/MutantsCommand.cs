@@ -107,7 +107,7 @@ internal static class MutantsCommand
             var runner = new MutantRunner(parsed.GetValue(By) ?? [], parsed.GetValue(SeedCount))
             {
                 Executions = parsed.GetValue(Budget),
-                ShrinkExecutions = _ => parsed.GetValue(Shrinks) ? parsed.GetValue(ShrinkBudget) : 0,
+                ShrinkExecutions = parsed.GetValue(Shrinks) ? parsed.GetValue(ShrinkBudget) : 0,
                 Keep = parsed.GetValue(Keep),
             };
             return runner.Print([.. DeliberateBugs.Cases.Where(mutant => only.Length > 0

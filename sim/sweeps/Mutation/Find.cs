@@ -1,15 +1,9 @@
 namespace Vigil.Sim.Sweeps;
 
 /// <summary>The result of one search.</summary>
-/// <param name="Key">The name of the mutant, or the key of its bug of etcd.</param>
-/// <param name="Strategy">The strategy that was used.</param>
-/// <param name="Seed">The first seed of the search.</param>
-/// <param name="Budget">The maximum number of executions.</param>
 /// <param name="Executions">The number of executions needed; the budget when nothing was found.</param>
-/// <param name="CpuSeconds">The CPU time used, in seconds; 0 if it was not measured.</param>
 /// <param name="Law">The law that detected the bug; empty when none did.</param>
-internal sealed record Find(
-    string Key, string Strategy, ulong Seed, int Budget, int Executions, double CpuSeconds, string Law)
+internal sealed record Find(int Executions, string Law)
 {
     /// <summary>The number of steps in the shrunk workload; 0 when it was not shrunk.</summary>
     public int Steps { get; init; }

@@ -20,11 +20,8 @@ internal sealed record MutantCase(string Name, Suite Suite)
     /// </summary>
     public IReadOnlyList<string> Laws { get; init; } = [];
 
-    /// <inheritdoc cref="Setup.Members"/>
-    public IReadOnlyList<int> Members { get; init; } = [];
-
     /// <summary>What a search for the bug runs.</summary>
-    public Setup Setup => new(Suite) { Scope = Scope, Mutant = new(Name, Option), Laws = Laws, Members = Members };
+    public Setup Setup => new(Suite) { Scope = Scope, Mutant = new(Name, Option), Laws = Laws };
 
     /// <summary>Whether a sweep of servers or clusters finds it.</summary>
     public bool IsOfSweep => Suite is WorkloadSuite;
@@ -42,5 +39,5 @@ internal sealed record MutantCase(string Name, Suite Suite)
     public string FileName => IsOfSweep ? $"{Name}.schedule.json" : $"{Name}.{Suite}.schedule.json";
 
     /// <summary>The first seed of the search with an index from 0; far enough from the next not to overlap.</summary>
-    public static ulong SeedOf(int search, ulong first = 1) => unchecked(first + ((ulong)search * 1_000_003));
+    public static ulong SeedOf(int search) => 1 + ((ulong)search * 1_000_003);
 }

@@ -160,20 +160,6 @@ public sealed class ServeSettingsTests : IDisposable
         Assert.Throws<CliException>(() => ServeReading.Of("--memory-budget 1000")).Message,
         StringComparison.Ordinal);
 
-    /// <summary>The unit was changed from bytes to entries between two releases.</summary>
-    [Theory]
-    [InlineData("--data-dir /x --snapshot-count 67108864", 1)]
-    [InlineData("--data-dir /x --snapshot-count 1000000", 1)]
-    [InlineData("--data-dir /x --snapshot-count 100000", 0)]
-    [InlineData("--data-dir /x --snapshot-count 1000000 --snapshot-bytes 1000000", 0)]
-    public void A_snapshot_count_that_was_probably_meant_in_bytes_causes_a_warning(string line, int warnings)
-    {
-        var read = ServeReading.Of(line);
-        Assert.Equal(warnings, read.Warnings.Count);
-        Assert.All(
-            read.Warnings, warning => Assert.Contains("use --snapshot-bytes", warning, StringComparison.Ordinal));
-    }
-
     [Theory]
     [InlineData("--endpoints x", 2, "unknown flag: --endpoints")]
     [InlineData("--nmae a", 2, "unknown flag: --nmae; the closest match is --name")]

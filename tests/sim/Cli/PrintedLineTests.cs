@@ -64,7 +64,7 @@ public sealed class PrintedLineTests : IDisposable
     public async Task A_failure_of_Raft_comes_back()
     {
         string found, bySeed;
-        using (var search = Start(_here, Simulator("raft --mutant SkipUpToDate --strategy Pct3")))
+        using (var search = Start(_here, Simulator("run --suite Raft --mutant SkipUpToDate --strategy Pct3")))
         {
             (found, bySeed) = (await search.ReadAsync("found"), await search.ReadAsync("by seed"));
         }

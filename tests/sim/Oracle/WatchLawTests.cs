@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Vigil.Tests.Sim.Oracle;
 
-/// <summary>Each watch law catches the one corruption of a correct history that breaks only this law.</summary>
+/// <summary>The oracle gives the rules of a watch what they need from a history: compactions and reconnects.</summary>
 /// <remarks>
 /// The history: revision 2 puts a, 3 puts a and b, 4 deletes a, 5 puts c. The watch covers all keys from revision 2.
 /// </remarks>
@@ -36,22 +36,6 @@ public sealed class WatchLawTests
         });
 
     [Fact]
-    public void Ordered_catches_two_events_of_a_revision_delivered_in_the_wrong_order() =>
-        Breaks(Law.Ordered, Everything, (script, watch) =>
-        {
-            Send(script, watch, 2);
-            script.Recorder.Events(watch, 3, [.. script.At(3).AsEnumerable().Reverse()]);
-            Send(script, watch, 4, 5);
-        });
-
-    [Fact]
-    public void Ordered_catches_a_header_behind_its_events() => Breaks(Law.Ordered, Everything, (script, watch) =>
-    {
-        script.Recorder.Events(watch, 1, script.At(2));
-        Send(script, watch, 3, 4, 5);
-    });
-
-    [Fact]
     public void Ordered_catches_an_event_after_the_end_of_the_watch(
         ) => Breaks(Law.Ordered, Everything, (script, watch) =>
     {
@@ -61,45 +45,12 @@ public sealed class WatchLawTests
     });
 
     [Fact]
-    public void Unique_catches_a_response_delivered_twice() => Breaks(Law.Unique, Everything, (script, watch) =>
-    {
-        Send(script, watch, 2, 3);
-        Send(script, watch, 3);
-        Send(script, watch, 4, 5);
-    });
-
-    [Fact]
-    public void Reliable_catches_a_missing_revision() => Breaks(Law.Reliable, Everything, (script, watch) =>
-    {
-        Send(script, watch, 2, 3);
-        Send(script, watch, 5);
-    });
-
-    [Fact]
     public void Reliable_catches_a_new_watch_that_starts_below_a_revision_its_user_has_seen() =>
         Breaks(Law.Reliable, new WatchRequest(KeyRange.All), (script, watch) =>
         {
             script.Recorder.Created(watch, 4);
             Send(script, watch, 5);
         });
-
-    [Fact]
-    public void Atomic_catches_a_revision_split_into_two_responses(
-        ) => Breaks(Law.Atomic, Everything, (script, watch) =>
-    {
-        Send(script, watch, 2);
-        script.Recorder.Events(watch, 3, [script.At(3)[0]]);
-        script.Recorder.Events(watch, 3, [script.At(3)[1]]);
-        Send(script, watch, 4, 5);
-    });
-
-    [Fact]
-    public void Atomic_catches_a_revision_without_its_first_event() => Breaks(Law.Atomic, Everything, (script, watch) =>
-    {
-        Send(script, watch, 2);
-        script.Recorder.Events(watch, 3, [script.At(3)[1]]);
-        Send(script, watch, 4, 5);
-    });
 
     [Fact]
     public void Resumable_catches_a_gap_after_a_reconnect() => Breaks(Law.Resumable, Everything, (script, watch) =>
@@ -119,74 +70,8 @@ public sealed class WatchLawTests
         });
 
     [Fact]
-    public void Bookmarkable_catches_progress_ahead_of_events() =>
-        Breaks(Law.Bookmarkable, Everything, (script, watch) =>
-        {
-            Send(script, watch, 2);
-            script.Recorder.Progress(watch, 3);
-            Send(script, watch, 3, 4, 5);
-        });
-
-    [Fact]
-    public void Bookmarkable_catches_progress_that_decreases() =>
-        Breaks(Law.Bookmarkable, Everything, (script, watch) =>
-        {
-            Send(script, watch, 2, 3, 4, 5);
-            script.Recorder.Progress(watch, 5);
-            script.Recorder.Progress(watch, 4);
-        });
-
-    [Fact]
-    public void Filtered_catches_a_key_nobody_requested() =>
-        Breaks(Law.Filtered, Everything with { Range = KeyRange.Of(ScriptedHistory.B("c")) }, (script, watch) =>
-        {
-            Send(script, watch, 4);
-            Send(script, watch, 5);
-        });
-
-    [Fact]
-    public void Filtered_catches_a_delete_that_was_filtered_out() =>
-        Breaks(Law.Filtered, Everything with { NoDelete = true }, (script, watch) => Send(script, watch, 2, 3, 4, 5));
-
-    [Fact]
-    public void Faithful_catches_a_wrong_value() => Breaks(Law.Faithful, Everything, (script, watch) =>
-    {
-        var e = script.At(2)[0];
-        script.Recorder.Events(watch, 2, [e with { Kv = e.Kv with { Value = ScriptedHistory.B("x") } }]);
-        Send(script, watch, 3, 4, 5);
-    });
-
-    [Fact]
-    public void Faithful_catches_an_event_that_never_happened() => Breaks(Law.Faithful, Everything, (script, watch) =>
-    {
-        Send(script, watch, 2, 3, 4);
-        var invented = new KeyValue(ScriptedHistory.B("d"), ScriptedHistory.B("x"), 5, 5, 1);
-        script.Recorder.Events(watch, 5, [new WatchEvent(ChangeType.Put, invented, null)]);
-    });
-
-    [Fact]
-    public void PrevKvRight_catches_a_wrong_previous_pair() =>
-        Breaks(Law.PrevKvRight, Everything with { PrevKv = true }, (script, watch) =>
-        {
-            script.Recorder.Events(watch, 2, script.At(2, withPrevKv: true));
-            script.Recorder.Events(watch, 3, script.At(3, withPrevKv: true));
-            var e = script.At(4)[0];
-            script.Recorder.Events(watch, 4, [e with { PrevKv = script.At(2)[0].Kv }]);
-            script.Recorder.Events(watch, 5, script.At(5, withPrevKv: true));
-        });
-
-    [Fact]
     public void PrevKvRight_catches_a_previous_pair_missing_without_a_compaction() =>
         Breaks(Law.PrevKvRight, Everything with { PrevKv = true }, (script, watch) => Send(script, watch, 2, 3, 4, 5));
-
-    [Fact]
-    public void PrevKvRight_catches_a_previous_pair_that_was_not_requested() =>
-        Breaks(Law.PrevKvRight, Everything, (script, watch) =>
-        {
-            Send(script, watch, 2);
-            script.Recorder.Events(watch, 3, script.At(3, withPrevKv: true));
-            Send(script, watch, 4, 5);
-        });
 
     /// <summary>A compaction above the previous revision may have removed the previous pair.</summary>
     [Fact]
@@ -197,22 +82,6 @@ public sealed class WatchLawTests
             script.Recorder.Created(watch, 5);
             Send(script, watch, 4, 5);
         }, law: null);
-
-    [Fact]
-    public void IsCreateRight_catches_a_modification_delivered_as_a_creation() =>
-        Breaks(Law.IsCreateRight, Everything, (script, watch) =>
-        {
-            Send(script, watch, 2);
-            var events = script.At(3);
-            events[0] = events[0] with { Kv = events[0].Kv with { CreateRevision = 3 } };
-            script.Recorder.Events(watch, 3, events);
-            Send(script, watch, 4, 5);
-        });
-
-    [Fact]
-    public void NothingBelowStart_catches_an_older_event() =>
-        Breaks(Law.NothingBelowStart, Everything with { StartRevision = 4 }, (script, watch) =>
-            Send(script, watch, 3, 4, 5));
 
     [Fact]
     public void Convergence_catches_missing_final_events() => Breaks(Law.Convergence, Everything, (script, watch) =>

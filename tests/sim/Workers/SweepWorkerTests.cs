@@ -63,7 +63,7 @@ public sealed class SweepWorkerTests
 
     [Theory]
     [InlineData("run", "--mutant", "RepeatAfterSync")]
-    [InlineData("raft", "--mutant", "SkipMatch")]
+    [InlineData("run", "--suite", "Raft", "--mutant", "SkipMatch")]
     [InlineData("run", "--hash", "-n", "20")]
     [InlineData("run", "--hash", "-n", "20", "--strategy", "Pct3")]
     [InlineData("run", "--mutant", "RepeatAfterSync", "--strategy", "Pct3")]

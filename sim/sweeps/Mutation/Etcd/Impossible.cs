@@ -18,7 +18,7 @@ internal sealed record Impossible(string Key, string Title, string Reason)
             "A member responds to a leader's messages in order, so the response that confirms a read arrives after the "
             + "one that commits the leader's first entry, and 3,900 executions of the whole system found nothing. In "
             + "Raft alone, where messages can overtake each other, "
-            + "`sim raft --mutant ReadBeforeTerm` finds it after about 20."),
+            + "`vigil-sim run --suite Raft --mutant ReadBeforeTerm` finds it after about 20."),
         new("18055", "a member panicked when it received two snapshots in quick succession",
             "A snapshot reaches the loop complete with its data, and a later one replaces it if it is not installed "
             + "yet. There is no separate file that the later one could remove."),

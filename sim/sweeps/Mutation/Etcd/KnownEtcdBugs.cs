@@ -16,7 +16,4 @@ internal static class KnownEtcdBugs
     /// <summary>Those of one group.</summary>
     public static IEnumerable<KnownBug> In(string group) => DeliberateBugs.All.Select(static bug => bug.Etcd)
         .OfType<KnownBug>().Where(bug => bug.Group == group).OrderBy(static bug => bug.Place);
-
-    /// <summary>Finds one by its key, with or without a hash sign; null when there is none.</summary>
-    public static KnownBug? Find(string key) => All.FirstOrDefault(bug => bug.Key == key.TrimStart('#'));
 }
