@@ -115,10 +115,6 @@ internal sealed class LibraryWatchChecker
             (Progress, true) => [],
             _ => throw Watch.Violation(StateRebuilt, $"should have read its range first, but delivered {response}"),
         };
-        var pairs = _store.PairsAt(Request.Keys, response.Revision);
-        var expected = Request.FromLastRevision
-            ? [.. pairs.OrderByDescending(static pair => pair.ModRevision).Take(Request.NoPut ? 0 : 1)]
-            : pairs;
-        return Watch.Replace(new Snapshot(response.Revision, actual), expected, _store);
+        return Watch.Replace(new Snapshot(response.Revision, actual), _store, Request.FromLastRevision);
     }
 }

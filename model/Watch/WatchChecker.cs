@@ -90,6 +90,26 @@ internal readonly record struct WatchChecker
             : this with { Next = Math.Max(Next, store.Revision + 1), Passed = 0 };
     }
 
+    /// <summary>Checks the pairs that stand for all changes up to their revision.</summary>
+    /// <param name="actual">The pairs.</param>
+    /// <param name="store">The store.</param>
+    /// <param name="isNewest">Whether only the last modified pair is due. Of several, that is the lowest key.</param>
+    public WatchChecker Replace(WatchResponse.Snapshot actual, IStoreHistory store, bool isNewest = false)
+    {
+        var revision = actual.Revision;
+        RequireReached(StateRebuilt, "read its range", revision, store);
+        var pairs = store.PairsAt(Request.Keys, revision);
+        var expected = isNewest
+            ? [.. pairs.OrderByDescending(static pair => pair.ModRevision).Take(Request.NoPut ? 0 : 1)]
+            : pairs;
+        var difference = revision < Next - 1
+            ? $"the store had reached {Next - 1} before"
+            : Difference.Of("Kvs", expected, actual.Pairs);
+        return difference is null
+            ? From(revision + 1)
+            : throw Violation(StateRebuilt, $"read its range at {revision}, but {difference}", revision);
+    }
+
     /// <summary>Creates the exception for a violation by this watch.</summary>
     public WatchViolationException Violation(WatchRule rule, string problem, long? revision = null) =>
         new(rule, Subject, problem) { Revision = revision };
@@ -213,20 +233,7 @@ internal readonly record struct WatchChecker
                 StateRebuilt, $"delivered a snapshot at {snapshot.Revision} without a reason", snapshot.Revision);
         }
 
-        return Replace(snapshot, store.PairsAt(Request.Keys, snapshot.Revision), store);
-    }
-
-    /// <summary>Checks the pairs that stand for all changes up to their revision.</summary>
-    internal WatchChecker Replace(WatchResponse.Snapshot actual, IReadOnlyList<KeyValue> expected, IStoreHistory store)
-    {
-        var revision = actual.Revision;
-        RequireReached(StateRebuilt, "read its range", revision, store);
-        var difference = revision < Next - 1
-            ? $"the store had reached {Next - 1} before"
-            : Difference.Of("Kvs", expected, actual.Pairs);
-        return difference is null
-            ? From(revision + 1)
-            : throw Violation(StateRebuilt, $"read its range at {revision}, but {difference}", revision);
+        return Replace(snapshot, store);
     }
 
     private WatchChecker Ended(string reason) =>

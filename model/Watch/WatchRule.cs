@@ -63,4 +63,16 @@ internal enum WatchRule
     /// <summary>A watch gets the progress that it asks for.</summary>
     /// <seealso cref="StreamChecker.Idle"/>
     ProgressNotified,
+
+    /// <summary>A saved position neither skips nor repeats an event that its consumer has processed.</summary>
+    /// <seealso cref="PositionChecker.CheckSaved"/>
+    CursorKept,
+
+    /// <summary>A consumer whose position a reset has lost is told so, and no revision number is reused.</summary>
+    /// <seealso cref="PositionChecker.CheckContinues"/>
+    PresentHistory,
+
+    /// <summary>A position stays valid across a restart or a reset that lost nothing before it.</summary>
+    /// <seealso cref="PositionChecker.CheckStartsAgain"/>
+    Continues,
 }

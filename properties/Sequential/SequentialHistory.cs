@@ -8,7 +8,7 @@ namespace Vigil.Properties.Sequential;
 /// <summary>Records a sequential case as a history, so that each <see cref="Guarantee"/> applies to it.</summary>
 internal sealed class SequentialHistory
 {
-    private readonly HistoryRecorder _history = new(new TimelessClock());
+    private readonly HistoryRecorder _history = new(new StateClock());
 
     /// <summary>Records a call. The runner has compared the store's response with the model's.</summary>
     public void Add(Request request, Response response) =>

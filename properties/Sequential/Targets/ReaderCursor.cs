@@ -22,7 +22,6 @@ internal sealed class ReaderCursor(ModelStore model, bool knowsIdleRevision)
         _processed = checker.IsFirstReadOwed || checker.IsCreationOwed ? _processed : checker.Watch.Next;
 
     /// <summary>Returns the watch that unchanged options must give; null if the reader has no position yet.</summary>
-    /// <remarks>A position advances without its reader, but only over revisions that have nothing to deliver.</remarks>
     public async Task<WatchRequest?> FindResumedAsync(LibraryWatchChecker checker)
     {
         if (_processed is not { } processed)
@@ -31,9 +30,9 @@ internal sealed class ReaderCursor(ModelStore model, bool knowsIdleRevision)
         }
 
         var saved = (await Store.LoadAsync(Name, CancellationToken.None))?.NextRevision ?? 0;
-        var isInRange = saved > (knowsIdleRevision ? 0 : processed) && saved <= model.State.Revision + 1;
-        var (first, end) = (Math.Min(saved, processed), Math.Max(saved, processed));
-        var isEquivalent = isInRange && !checker.Watch.From(first).Undelivered(model).Any(one => one.Revision < end);
+        var position = new PositionChecker(knowsIdleRevision && saved > 0 ? Math.Min(saved, processed) : processed);
+        var limit = position.FindLimit(checker.Watch.Request, model);
+        var isEquivalent = position.MayResumeFrom(saved, limit) && position.MayResumeFrom(processed, limit);
         return checker.ResumeFrom(isEquivalent ? saved : processed);
     }
 }

@@ -21,18 +21,22 @@ internal sealed class CursorCheck(WatchRequest request, ModelStore store, Action
     public void Begin(long? saved, long revision)
     {
         var isFromRequest = _done is null && !request.SnapshotFirst && !request.FromLastRevision;
-        if (isFromRequest && request.StartRevision == 0)
+        var position = new PositionChecker(isFromRequest ? request.StartRevision : _done ?? 0);
+        try
         {
-            // The watch must resume from its creation, not from a later revision.
-            if (saved is null ? _first is not null : saved <= _begun || saved > _first)
+            if (isFromRequest && request.StartRevision == 0 && (saved ?? _first) is not null)
             {
-                fail($"a watch from the current revision, {_begun}, was interrupted after its user got {_first}, "
-                    + $"and would resume from {saved}");
+                // The watch must resume from its creation, not from a later revision.
+                new PositionChecker(_begun + 1).CheckSaved(saved ?? 0, limit: _first ?? long.MaxValue);
+            }
+            else if (saved != _done)
+            {
+                position.CheckSaved(saved ?? 0, position.Next == 0 ? 0 : position.FindLimit(request, store));
             }
         }
-        else if (saved != _done && !IsEquivalent(saved, isFromRequest ? request.StartRevision : _done))
+        catch (WatchViolationException violation)
         {
-            fail($"a watch's user has processed all revisions below {_done}, but would resume from {saved}");
+            fail($"a watch's user {violation.Problem}");
         }
 
         _begun = saved is null ? revision : _begun;
@@ -43,9 +47,4 @@ internal sealed class CursorCheck(WatchRequest request, ModelStore store, Action
 
     /// <summary>Records that the user has processed the last response of a watch.</summary>
     public void Done(WatchChecker watch) => _done = watch.IsStarted ? watch.Next : _done;
-
-    /// <summary>A position advances without its user, but only over revisions that have nothing to deliver.</summary>
-    private bool IsEquivalent(long? saved, long? done) => done is { } next && saved >= next
-        && saved <= store.Revision + 1
-        && !new WatchChecker(request).From(next).Undelivered(store).Any(change => change.Revision < saved);
 }

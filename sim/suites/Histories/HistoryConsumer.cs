@@ -78,6 +78,10 @@ internal sealed class HistoryConsumer(SimWorld world, string name, FollowerKind 
         new($"{this}", "saved position", _saved?.Position is { } saved ? $"next revision {saved.NextRevision}" : null),
     ];
 
+    /// <summary>Returns its furthest possible position after the store has returned to a point.</summary>
+    public Model.PositionChecker PositionIn(HistoryPoint point) =>
+        new Model.PositionChecker(Reach.Revision + 1).AfterReset(Reach.Points.Intersect(point.Points).First().Revision);
+
     /// <summary>Starts to follow, from what was saved.</summary>
     public void Start(IHistoryHost host)
     {

@@ -14,10 +14,10 @@ namespace Vigil.Sim.Suites;
 internal sealed class HistoryTest(SimWorld world, WorkloadRandom random, IHistoryHost host, int compactionPercent)
 {
     /// <summary>The property that a consumer has no gap and no event of a lost history.</summary>
-    public const string PresentHistory = nameof(PresentHistory);
+    public const string PresentHistory = nameof(Model.WatchRule.PresentHistory);
 
     /// <summary>The property that only lost and compacted revisions are rejected.</summary>
-    public const string Continues = nameof(Continues);
+    public const string Continues = nameof(Model.WatchRule.Continues);
 
     /// <summary>The coverage mark of a consumer that was told to start again.</summary>
     public const string StartedAgain = nameof(StartedAgain);
@@ -242,13 +242,12 @@ internal sealed class HistoryTest(SimWorld world, WorkloadRandom random, IHistor
 
     private async Task ReplaceAsync(Replacement replacement, bool isDoubtful)
     {
-        var (kept, highest) = (replacement.Point.Points.ToList(), _highest);
+        var highest = _highest;
         _reusesRevisions |= !replacement.Skips;
         foreach (var consumer in _consumers)
         {
-            // An empty store has no epoch, so only its cluster ID is known.
-            consumer.MayStartAgain |= isDoubtful || !kept.Contains(consumer.Reach) || consumer.Reach.Revision == 1
-                || replacement.Compacted > consumer.Floor + 1;
+            consumer.MayStartAgain |= isDoubtful || replacement.Compacted > consumer.Floor + 1
+                || consumer.PositionIn(replacement.Point).MayStartAgain;
             if (consumer.Kind == FollowerKind.BareRevision && _reusesRevisions)
             {
                 await consumer.StopAsync();
@@ -266,14 +265,22 @@ internal sealed class HistoryTest(SimWorld world, WorkloadRandom random, IHistor
             Advance(revision == replacement.Point.Revision ? replacement.Point : replacement.Point.At(revision));
             if (replacement.Skips)
             {
-                if (revision <= highest)
-                {
-                    world.Fail(PresentHistory, $"The revision goes back from {highest} to {revision}.");
-                }
-
+                CheckSkip(revision, highest);
                 await CheckRejectedAsync(store, replacement.Point.Revision + 1);
             }
         });
+    }
+
+    private void CheckSkip(long revision, long highest)
+    {
+        try
+        {
+            Model.PositionChecker.CheckSkip(revision, highest);
+        }
+        catch (Model.WatchViolationException violation)
+        {
+            world.Fail($"{violation.Rule}", violation.Message);
+        }
     }
 
     /// <summary>The history of a key has its retained changes, including those before a restore.</summary>

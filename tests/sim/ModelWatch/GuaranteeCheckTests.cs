@@ -9,7 +9,7 @@ namespace Vigil.Tests.Sim.ModelWatch;
 public sealed class GuaranteeCheckTests
 {
     private static readonly Blob Key = Blob.Utf8("a");
-    private readonly HistoryRecorder _history = new(new TimelessClock());
+    private readonly HistoryRecorder _history = new(new StateClock());
 
     [Fact]
     public void A_skipped_revision_is_a_gap()

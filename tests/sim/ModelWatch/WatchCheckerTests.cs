@@ -10,8 +10,8 @@ namespace Vigil.Tests.Sim.ModelWatch;
 public sealed class WatchCheckerTests : SampleStore
 {
     [Fact]
-    public void Every_rule_is_a_property() =>
-        Assert.All(Enum.GetValues<WatchRule>(), rule => Assert.Contains(Law.All, law => law.Name == $"{rule}"));
+    public void Every_rule_is_a_property() => Assert.All(
+        Enum.GetValues<WatchRule>(), rule => Assert.Contains(Law.Of(new(rule, "A watch", "fails")), Law.All));
 
     [Fact]
     public void A_correct_watch_violates_no_rule() =>

@@ -29,7 +29,8 @@ internal sealed class HistoryOracle(OracleOptions? options = null)
         {
             // If the writer of some revision was guessed, another guess might explain a snapshot, so a mismatch
             // proves nothing.
-            SnapshotLaw.Check(history, new CertifiedHistory(order, bounds), violations);
+            var store = RecordedStore.Of(order, bounds);
+            violations.AddRange(history.Snapshots.Select(one => WatchLaws.Check(one, store)).OfType<Violation>());
         }
 
         JudgeWatches(history, certificate, bounds, violations);
@@ -60,9 +61,8 @@ internal sealed class HistoryOracle(OracleOptions? options = null)
         foreach (var watch in history.Watches)
         {
             returned ??= new ReturnedRevisions(history.Operations);
-            var violation = certificate.Order is { } order
-                ? WatchLaws.Check(watch, history, order, bounds, returned.Before(watch.Invoked), _options)
-                : WatchOrder.Check(watch);
+            var violation = WatchLaws.Check(
+                watch, history, certificate.Order, bounds, returned.Before(watch.Invoked), _options);
             if (violation is not null)
             {
                 violations.Add(violation);

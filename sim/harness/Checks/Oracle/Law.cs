@@ -263,9 +263,14 @@ internal sealed class Law
     /// <summary>The guarantee as a sentence.</summary>
     public string Guarantee { get; }
 
-    /// <summary>Returns the property that has the name of a rule of the model's watch.</summary>
-    internal static Law Of(Model.WatchViolationException violation) =>
-        All.Single(law => law.Name == $"{violation.Rule}");
+    /// <summary>Returns the property of a rule of the model's watch.</summary>
+    /// <remarks>Only the suite Histories has properties of its own for resets.</remarks>
+    internal static Law Of(Model.WatchViolationException violation) => violation.Rule switch
+    {
+        Model.WatchRule.PresentHistory => Reliable,
+        Model.WatchRule.Continues => Resumable,
+        var rule => All.Single(law => law.Name == $"{rule}"),
+    };
 
     /// <summary>Returns the name.</summary>
     public override string ToString() => Name;

@@ -243,19 +243,13 @@ internal sealed class WatchConsumer(
     {
         var saved = _store is null ? null : (await _store.LoadAsync("consumer", default))?.NextRevision;
         history.Closed(_record);
-        if (saved > _working && _working > 0)
+        try
         {
-            fail(
-                Law.CursorKept,
-                $"The consumer of {_record} crashed while it processed revision {_working}, but would resume from "
-                    + $"{saved}.");
+            new Model.PositionChecker(_position.Done).CheckSaved(saved ?? 0, _working > 0 ? _working : long.MaxValue);
         }
-
-        if ((saved ?? 0) < _position.Done)
+        catch (Model.WatchViolationException violation)
         {
-            fail(
-                Law.CursorKept,
-                $"The consumer of {_record} was done up to {_position.Done}, but would resume from {saved}.");
+            fail(Law.Of(violation), $"The consumer of {_record} crashed. It {violation.Problem}.");
         }
 
         _record = history.StartWatch(clientNumber, request with { StartRevision = saved ?? request.StartRevision });

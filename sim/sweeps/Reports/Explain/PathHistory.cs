@@ -22,7 +22,7 @@ internal sealed class PathHistory
     private int _moment;
 
     private PathHistory() =>
-        _recorder = new HistoryRecorder(new TimelessClock()) { OnRecorded = seq => _momentOf[seq] = _moment };
+        _recorder = new HistoryRecorder(new StateClock()) { OnRecorded = seq => _momentOf[seq] = _moment };
 
     /// <summary>Creates the panels; null if the path has no store.</summary>
     /// <param name="facts">The facts of the path, in order.</param>

@@ -37,7 +37,7 @@ internal sealed class WatchComparison
         (_watch, _order, _violations, _hasConverged, _momentOf) = (watch, order, violations, hasConverged, momentOf);
         _start = StartOf(watch);
         _expected = _start > 0 && order is not null
-            ? [.. new WatchChecker(watch.Request).From(_start).Undelivered(new CertifiedHistory(order, new([])))]
+            ? [.. new WatchChecker(watch.Request).From(_start).Undelivered(RecordedStore.Of(order, new([])))]
             : [];
     }
 

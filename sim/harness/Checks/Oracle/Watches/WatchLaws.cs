@@ -11,14 +11,14 @@ internal static class WatchLaws
     /// <summary>Returns the first violation of a watch; null when there is none.</summary>
     /// <param name="watch">The watch.</param>
     /// <param name="history">The history that the watch belongs to.</param>
-    /// <param name="order">The order of the writes.</param>
+    /// <param name="order">The order of the writes; null if it is undecided.</param>
     /// <param name="bounds">The compaction bounds of the same history.</param>
     /// <param name="returnedRevision">The largest revision that had been returned when the watch was requested.</param>
     /// <param name="options">How strictly to check.</param>
     public static Violation? Check(
         WatchRecord watch,
         ExecutionHistory history,
-        CertifiedOrder order,
+        CertifiedOrder? order,
         CompactionBounds bounds,
         long returnedRevision,
         OracleOptions options)
@@ -27,7 +27,10 @@ internal static class WatchLaws
         var checker = options.SingleMember
             ? new WatchChecker(watch.Request, returnedRevision, bounds.AtLeast(watch.Invoked))
             : new WatchChecker(watch.Request);
-        var (store, hasEnded) = (new CertifiedHistory(order, bounds), false);
+        var store = order is null
+            ? RecordedStore.SeenBy(watch, returnedRevision, bounds)
+            : RecordedStore.Of(order, bounds);
+        var hasEnded = false;
         WatchItem? current = null;
         try
         {
@@ -51,7 +54,7 @@ internal static class WatchLaws
             if (history.Converged && watch.IsLive && watch.Request.StartRevision >= 0)
             {
                 _ = checker.IsStarted
-                    ? checker.Idle(store with { Revision = history.FinalRevision ?? order.LastRevision })
+                    ? checker.Idle(store with { Revision = history.FinalRevision ?? store.Revision })
                     : throw checker.Violation(WatchRule.Convergence, "was never created");
             }
 
@@ -60,6 +63,29 @@ internal static class WatchLaws
         catch (WatchViolationException violation)
         {
             return Describe(violation, watch, current, history, order);
+        }
+    }
+
+    /// <summary>Returns the violation of a snapshot that a watch has delivered; null if there is none.</summary>
+    public static Violation? Check(SnapshotRecord snapshot, RecordedStore store)
+    {
+        try
+        {
+            // The read may be the only witness of a write whose outcome is unknown.
+            new WatchChecker(new WatchRequest(snapshot.Range) { NoPut = snapshot.IsHidden }).Replace(
+                new WatchResponse.Snapshot(snapshot.Revision, snapshot.Kvs),
+                store with { Revision = Math.Max(store.Revision, snapshot.Revision) },
+                snapshot.IsNewest);
+            return null;
+        }
+        catch (WatchViolationException violation)
+        {
+            return new Violation(Law.Of(violation), $"Watch {snapshot.Watch} of {snapshot.Range} {violation.Problem}.")
+            {
+                Watch = snapshot.Watch,
+                Revision = snapshot.Revision,
+                Seq = snapshot.Seq,
+            };
         }
     }
 
@@ -80,7 +106,7 @@ internal static class WatchLaws
         WatchRecord watch,
         WatchItem? item,
         ExecutionHistory history,
-        CertifiedOrder order)
+        CertifiedOrder? order)
     {
         var (law, problem, missing) = (Law.Of(violation), violation.Problem, violation.Missing);
         if (violation.Unexpected is { } early)
@@ -101,7 +127,7 @@ internal static class WatchLaws
             Watch = watch.Id,
             Revision = violation.Revision,
             Seq = item?.Seq,
-            Operations = [.. missing.Select(one => order.Writer(one.Revision)).Where(static writer => writer >= 0)],
+            Operations = [.. missing.Select(one => order?.Writer(one.Revision) ?? -1).Where(static one => one >= 0)],
         };
     }
 }
