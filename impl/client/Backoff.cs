@@ -17,6 +17,12 @@ internal sealed class Backoff(VigilClientOptions options, TimeProvider time, IEn
     public Task WaitAsync(int failures, CancellationToken cancellationToken) =>
         LongTimers.DelayAsync(Delay(failures, options.BackoffMax), time, cancellationToken);
 
+    /// <summary>Counts another consecutive failure. The count stops growing with the pauses.</summary>
+    public int Count(int failures) =>
+        failures > 0 && Math.ScaleB(options.BackoffMin.Ticks, failures - 1) >= options.BackoffMax.Ticks
+            ? failures
+            : failures + 1;
+
     /// <summary>Like <see cref="WaitAsync"/>, between attempts that share one time-out.</summary>
     public Task WaitWithinTimeoutAsync(int failures, CancellationToken cancellationToken) => LongTimers.DelayAsync(
         Delay(failures, MaxPause is { } limit && limit < options.BackoffMax ? limit : options.BackoffMax),

@@ -55,7 +55,7 @@ internal sealed class Requests(
     {
         await FollowWatchesAsync(request, retriesForever: true, cancellationToken);
         var mayTakeEffect = false;
-        for (var attempt = 1; ; attempt++)
+        for (var attempt = 1; ; attempt = NextAttempt(attempt))
         {
             var endpoint = endpoints.Take();
             using var timeout = LongTimers.CancelAfter(options.RequestTimeout, time);
@@ -139,7 +139,7 @@ internal sealed class Requests(
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         await FollowWatchesAsync(request, retriesForever: false, cancellationToken);
         Endpoint[] tried = [];
-        for (var (attempt, logins) = (1, 1); ; attempt++)
+        for (var (attempt, logins) = (1, 1); ; attempt = NextAttempt(attempt))
         {
             var endpoint = endpoints.Take();
             try
@@ -187,6 +187,11 @@ internal sealed class Requests(
     /// pause.
     /// </summary>
     private int? PauseAfter(int attempt) => attempt % endpoints.Count != 0 ? null : attempt / endpoints.Count;
+
+    /// <summary>Without a limit of attempts, the first round that has the longest pause repeats.</summary>
+    private int NextAttempt(int attempt) => options.AttemptsMax == int.MaxValue && PauseAfter(attempt) is { } failures
+        ? ((backoff.Count(failures) - 1) * endpoints.Count) + 1
+        : attempt + 1;
 
     private async Task PauseAsync(
         int attempt, Endpoint[] tried, CancellationToken either, CancellationToken cancellationToken)

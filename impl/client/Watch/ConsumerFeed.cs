@@ -74,18 +74,14 @@ internal sealed class ConsumerFeed(
                         }
                     }
 
-                    // Each progress request gets a notification. Unwanted progress only moves the position.
-                    var answered = _progress.Answer(responses.Current);
-                    do
+                    for (var left = CountDeliveries(responses.Current); left > 0; left--)
                     {
-                        if (answered > 0 || options.ProgressNotify || !responses.Current.IsProgressNotify)
-                        {
-                            yield return WithPosition(responses.Current, source.Next, source.Store);
-                        }
-
+                        yield return WithPosition(responses.Current, source.Next, source.Store);
                         await SaveAsync(source.Next, source.Store, cancellationToken);
                     }
-                    while (--answered > 0);
+
+                    // Unwanted progress only moves the position.
+                    await SaveAsync(source.Next, source.Store, cancellationToken);
                 }
             }
             finally
@@ -109,6 +105,10 @@ internal sealed class ConsumerFeed(
     }
 
     public void RequestProgress() => _progress.Add(new ProgressRequest());
+
+    /// <summary>Each progress request gets a notification.</summary>
+    private int CountDeliveries(WatchResponse response) =>
+        Math.Max(_progress.Answer(response), options.ProgressNotify || !response.IsProgressNotify ? 1 : 0);
 
     private IWatchSource Open(long start)
     {

@@ -56,7 +56,7 @@ internal sealed class MultiplexedStream
     /// <summary>Requests a new watch.</summary>
     public WatchOnStream Add(WatchCreateRequest request)
     {
-        var watch = new WatchOnStream(this, _streams, request) { HasJoined = MemberRevision > 0 };
+        var watch = new WatchOnStream(this, _streams, request) { IsJoining = MemberRevision > 0 };
         _wasShared |= ++_count > 1;
         Create(watch);
         return watch;
@@ -148,7 +148,7 @@ internal sealed class MultiplexedStream
             {
                 // While nobody reads a stream, it can break unnoticed. That is no failed attempt of a new watch.
                 var end = mayBeOfOne ? WatchOnStreamEnd.Separated
-                    : watch is { HasJoined: true, IsConfirmed: false } ? WatchOnStreamEnd.Moved
+                    : watch.IsJoining ? WatchOnStreamEnd.Moved
                     : WatchOnStreamEnd.Broken;
                 Remove(watch, end, failure);
             }
@@ -295,7 +295,8 @@ internal sealed class MultiplexedStream
             return;
         }
 
-        (watch.Id, watch.CreatedRevision) = (response.WatchId, response.Header.Revision);
+        watch.Id = response.WatchId;
+        Progress.OnCreated(watch, response.Header.Revision);
         _created.Add(response.WatchId, watch);
         var hasLeft = watch.End != WatchOnStreamEnd.None;
         if (hasLeft)
@@ -306,7 +307,7 @@ internal sealed class MultiplexedStream
         {
             Offer(watch, response);
         }
-        else if (watch.Request.StartRevision == 0 && watch.CreatedRevision != watch.Reached)
+        else if (watch.Request.StartRevision == 0 && response.Header.Revision != watch.Reached)
         {
             Recreate(watch, watch.Reached + 1);
         }

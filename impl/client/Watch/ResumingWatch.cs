@@ -15,7 +15,7 @@ internal sealed class ResumingWatch(
     private readonly WatchCursor _cursor = new(startRevision);
     private readonly ProgressRequests _progress = new();
     private WatchOnStream? _watch;
-    private bool _wasCreated;
+    private bool _owesCreation = options.CreatedNotify;
 
     /// <summary>Whether the watch needs a stream of its own.</summary>
     private bool _isAlone;
@@ -142,7 +142,7 @@ internal sealed class ResumingWatch(
 
     private async Task ReplaceAsync(Endpoint failed, CancellationToken cancellationToken)
     {
-        _failures++;
+        _failures = streams.CountFailure(_failures);
         Close();
         streams.Leave(failed);
         try
@@ -197,10 +197,10 @@ internal sealed class ResumingWatch(
             Close();
         }
 
-        var isFirst = !_wasCreated;
-        _wasCreated = true;
+        var isOwed = _owesCreation;
+        _owesCreation = false;
         _failures = 0;
         _cursor.Created(response.Header.Revision);
-        return isFirst && options.CreatedNotify;
+        return isOwed;
     }
 }

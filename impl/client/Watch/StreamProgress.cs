@@ -110,6 +110,9 @@ internal sealed class StreamProgress(MultiplexedStream stream, WatchStreamPool s
 
     public void OnCreating(WatchOnStream watch) => watch.EarlierRequests = _sent;
 
+    public void OnCreated(WatchOnStream watch, long revision) =>
+        watch.CreatedRevision = watch.EarlierRequests > _settled ? revision : 0;
+
     /// <summary>Passes the response to a progress request to the watches for which it holds.</summary>
     /// <remarks>
     /// etcd's confirmation of a new watch can overtake the response to an earlier request, which says nothing about
@@ -156,7 +159,7 @@ internal sealed class StreamProgress(MultiplexedStream stream, WatchStreamPool s
         while (TakeWaiting() is ({ Count: > 0 } requests, var isLinearizable))
         {
             var present = await ReadRevisionAsync(requests[^1].Watch, isLinearizable, closed);
-            for (var failures = 1; present is null; failures++)
+            for (var failures = 1; present is null; failures = streams.CountFailure(failures))
             {
                 await streams.PauseAsync(failures, closed);
                 present = await ReadRevisionAsync(watch: null, isLinearizable, closed);

@@ -12,8 +12,6 @@ namespace Vigil.Client;
 /// </remarks>
 internal sealed class WatchCursor(long startRevision)
 {
-    private long _delivered;
-
     /// <summary>Lower revisions were delivered, or were not requested from this stream.</summary>
     private long _first = startRevision;
 
@@ -76,8 +74,7 @@ internal sealed class WatchCursor(long startRevision)
             return false;
         }
 
-        _delivered = response.Events[^1].Kv.ModRevision;
-        Next = _first = _delivered + 1;
+        Next = _first = response.Events[^1].Kv.ModRevision + 1;
         return true;
     }
 }

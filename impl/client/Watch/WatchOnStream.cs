@@ -29,8 +29,8 @@ internal sealed class WatchOnStream(MultiplexedStream stream, WatchStreamPool st
 
     public Fragments Fragments { get; } = new(streams.Options.FragmentedBytesMax);
 
-    /// <summary>Whether the stream had received responses before this watch was added.</summary>
-    public bool HasJoined { get; init; }
+    /// <summary>Whether the watch isn't confirmed yet, and was added to a stream that had responses.</summary>
+    public bool IsJoining { get; set; }
 
     /// <summary>The ID that the server has assigned; null until it responds to <see cref="Request"/>.</summary>
     public long? Id { get; set; }
@@ -41,7 +41,7 @@ internal sealed class WatchOnStream(MultiplexedStream stream, WatchStreamPool st
     /// <summary>The revision up to which the consumer was given everything that it watches.</summary>
     public long Reached { get; private set; } = request.StartRevision - 1;
 
-    /// <summary>The member's revision when it created the watch.</summary>
+    /// <summary>The member's revision when it created the watch; 0 if no earlier request was unsettled.</summary>
     public long CreatedRevision { get; set; }
 
     /// <summary>The number of progress requests that the stream had sent before <see cref="Request"/>.</summary>
@@ -94,6 +94,7 @@ internal sealed class WatchOnStream(MultiplexedStream stream, WatchStreamPool st
         }
 
         IsConfirmed |= response.Created;
+        IsJoining &= !IsConfirmed;
         if (response.Events.Count > 0)
         {
             (Reached, QuietChecks) = (Math.Max(Reached, response.Events[^1].Kv.ModRevision), 0);

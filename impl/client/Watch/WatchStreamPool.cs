@@ -129,6 +129,9 @@ internal sealed class WatchStreamPool(
     /// <summary>Switches to the next endpoint, after a stream broke or could not be opened.</summary>
     public void Leave(Endpoint failed) => endpoints.Leave(failed);
 
+    /// <inheritdoc cref="Backoff.Count"/>
+    public int CountFailure(int failures) => backoff.Count(failures);
+
     /// <inheritdoc cref="Backoff.WaitAsync"/>
     public Task PauseAsync(int failures, CancellationToken cancellationToken) =>
         backoff.WaitAsync(failures, cancellationToken);

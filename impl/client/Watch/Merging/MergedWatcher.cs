@@ -23,7 +23,7 @@ internal sealed class MergedWatcher(
     private readonly ProgressRequests _progress = new();
     private SharedWatch? _shared;
     private Subscription? _subscription;
-    private IWatchSource? _own;
+    private bool _wasAlone;
 
     /// <inheritdoc/>
     public long Next { get; private set; } = startRevision;
@@ -100,7 +100,7 @@ internal sealed class MergedWatcher(
     {
         try
         {
-            if (_own is not null)
+            if (_wasAlone)
             {
                 // While the consumer was catching up, the store may have been reset and this shared watch started.
                 Store = Store.ContinuedIn(await VerifyStoreAsync(readAnyway, cancellationToken), Next);
@@ -153,7 +153,7 @@ internal sealed class MergedWatcher(
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var own = open(options with { CreatedNotify = true, Origin = Store }, Next);
-        _own = own;
+        _wasAlone = true;
         _progress.SetTarget(request =>
         {
             request.MinRevision = 0;

@@ -70,8 +70,7 @@ internal sealed class WatchHub(
             var options = wanted with { NoPut = false, NoDelete = false, ProgressNotify = true, CreatedNotify = false };
             var begun = new SharedWatch(options, shared => open(shared, next), _gate);
             var subscription = begun.Join(wanted, next, bounds);
-            _shared.Add(begun);
-            begun.Pump = spawner.Spawn("client.shared-watch", () => RunAsync(begun));
+            Start(begun);
             return (begun, subscription);
         }
     }
@@ -132,6 +131,12 @@ internal sealed class WatchHub(
             shared.End();
             await shared.Pump;
         }
+    }
+
+    private void Start(SharedWatch shared)
+    {
+        _shared.Add(shared);
+        shared.Pump = spawner.Spawn("client.shared-watch", () => RunAsync(shared));
     }
 
     private async Task RunAsync(SharedWatch shared)
