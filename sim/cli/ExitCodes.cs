@@ -14,7 +14,7 @@ internal static class ExitCodes
 
     /// <summary>
     /// The result is unknown. The same choices led to a different execution, <c>replay</c> doesn't contain the check
-    /// that failed, or <c>exhaust</c> ran out of memory.
+    /// that failed, or <c>exhaust</c> reached a limit that nobody had set.
     /// </summary>
     public const int Diverged = 3;
 

@@ -15,15 +15,15 @@ internal abstract class ScopeSpace<TState, TAction>(Situations required) : State
     public override IReadOnlyList<string> Unreached => (required & ~Reached.All).Names();
 
     /// <inheritdoc/>
+    public override StateViolation Livelock => Violations.NeverRests(Cycle);
+
+    /// <inheritdoc/>
     public override StateViolation Endless =>
         Violations.NeverRests($"The system has not come to rest after {MaxDepth} steps.");
 
     /// <summary>The situations that have occurred in any state or transition so far.</summary>
-    protected ReachedSituations Reached { get; } = new();
+    public ReachedSituations Reached { get; } = new();
 
     /// <inheritdoc/>
     public override StateViolation Describe(Exception thrown) => Violations.Of(thrown);
-
-    /// <inheritdoc/>
-    public override StateViolation CheckCycle(in TState state) => Violations.NeverRests(Cycle);
 }

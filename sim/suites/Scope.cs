@@ -66,8 +66,14 @@ internal sealed record Scope(string Name, string About, Workload Workload, IRead
                     new ClientScript([new PutStep(0, PrevKv: true), new PutStep(0, PrevKv: true)]),
                 ],
                 [new FaultStep(FaultKind.Reset, 0, 0, 0)]),
-            ["StaleRange", "RegisterWithoutHistory", "LeaveInGroup", "ResumeFromLastDelivered", "ResumeFromNow"]),
+            ["StaleRange", "RegisterWithoutHistory", "LeaveInGroup", "ResumeFromLastDelivered", "ResumeFromNow"])
+        {
+            IsTooLarge = true,
+        },
     ];
+
+    /// <summary>Whether a search is expected to stop at the default limit of executions.</summary>
+    public bool IsTooLarge { get; init; }
 
     /// <summary>Runs one execution of the scope with the given mutants.</summary>
     /// <returns>Its equivalence class, and the failure; null for none.</returns>

@@ -4,14 +4,14 @@ using Xunit;
 
 namespace Vigil.Tests.Mutants;
 
-/// <summary>A partial state search passes only if the command line has set the limit that it reached.</summary>
+/// <summary>A partial state search passes only at a limit that the command line or the scope has set.</summary>
 [Trait("Category", "Slow")]
 public sealed class ExhaustLimitTests
 {
-    private const string SmallHeap = "0x8000000";
+    private const string SmallHeap = "0x4000000";
 
     [Theory]
-    [InlineData("exhaust --scope watch-failover", "ran out of memory", ExitCodes.Diverged)]
+    [InlineData("exhaust --scope watch-writes-large", "ran out of memory", ExitCodes.Diverged)]
     [InlineData("exhaust --scope watch-failover --states 1000", "increase --states", ExitCodes.Held)]
     public void The_exit_code_depends_on_the_limit(string line, string limit, int expected)
     {

@@ -1,4 +1,6 @@
 using Vigil.Sim.Engine;
+using Vigil.Sim.Harness;
+using Vigil.Sim.ModelChecker;
 using Vigil.Sim.Suites;
 using Vigil.Sim.Sweeps;
 using Xunit;
@@ -49,6 +51,12 @@ public sealed class StateSearchMutantTests
 
     public static TheoryData<string> Bugs => [.. BugsByScope.Values.SelectMany(static bugs => bugs)];
 
+    public static IEnumerable<object[]> BugsOfClientScopes =>
+        from scope in BugsByScope
+        where scope.Key.StartsWith("watch-", StringComparison.Ordinal)
+        from bug in scope.Value
+        select new object[] { scope.Key, bug };
+
     [Fact]
     public void Every_seeded_bug_of_the_watch_has_a_scope_unless_it_needs_size()
     {
@@ -62,6 +70,24 @@ public sealed class StateSearchMutantTests
     public void A_seeded_bug_has_a_counterexample_that_replays(string bug) =>
         AssertReplays(
             Explained.FindCounterexample(BugsByScope.Single(scope => scope.Value.Contains(bug)).Key, bug));
+
+    [Theory]
+    [MemberData(nameof(BugsOfClientScopes))]
+    [Trait("Category", "Long")]
+    public void No_dead_value_lengthens_or_loses_a_counterexample(string name, string bug)
+    {
+        var scope = (ClientScope)StateSuite.FindScope(name)!;
+
+        var (usual, exact) = (Search(scope), Search(scope with { HashesDeadValues = true }));
+
+        Assert.Equal(exact.Steps, usual.Steps);
+
+        Counterexample Search(ClientScope searched)
+        {
+            using var enabled = ActiveMutant.SwitchOn(bug);
+            return searched.CreateSpace().Search(new()).Counterexample!;
+        }
+    }
 
     [Theory]
     [InlineData("watch-combined", "ProgressBelowConsumer")]

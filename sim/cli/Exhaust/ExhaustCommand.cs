@@ -50,7 +50,7 @@ internal static class ExhaustCommand
     private static readonly Option<int> Workers = new("--workers")
     {
         Description = "The number of threads of a state search. The default is one per core. The number does not "
-            + "change the result.",
+            + "change the result. The scopes that start with 'watch-' use one thread.",
         DefaultValueFactory = static _ => new StateSearchOptions().Workers,
         HelpName = "count",
     };
@@ -173,7 +173,14 @@ internal static class ExhaustCommand
                 }
 
                 var (exitCode, result) = Run(scope, faults, budget);
-                code = Math.Max(code, exitCode);
+                var isAccepted = result.IsComplete || result.Failure is not null || scope.IsTooLarge
+                    || IsGiven(parsed, Budget);
+                if (!isAccepted)
+                {
+                    Console.Error.WriteLine($"{scope.Name} has stopped at the default limit. Set --executions.");
+                }
+
+                code = Math.Max(code, isAccepted ? exitCode : ExitCodes.Diverged);
                 if (strategies.Length > 0 && !result.IsComplete)
                 {
                     Console.Error.WriteLine(

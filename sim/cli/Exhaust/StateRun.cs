@@ -52,11 +52,13 @@ internal sealed class StateRun(IStateScope scope, int? maxStates, TimeSpan? time
             Console.WriteLine($"  left out: {what}");
         }
 
-        // The command line sets the limits of states and time, but nobody asks for a lack of memory.
+        // A partial search passes only at a limit that the command line or the scope has set.
         return result.Limit switch
         {
             StateSearchLimit.Stop => ExitCodes.Stopped,
             StateSearchLimit.Memory => ExitCodes.Diverged,
+            StateSearchLimit.States when maxStates is null && scope is not SmallScope { IsTooLarge: true } =>
+                ExitCodes.Diverged,
             _ => ExitCodes.Held,
         };
     }
@@ -112,7 +114,7 @@ internal sealed class StateRun(IStateScope scope, int? maxStates, TimeSpan? time
         var seconds = clock.GetElapsedTime(started).TotalSeconds;
         return (result, string.Create(CultureInfo.InvariantCulture, $"{seconds:n1} s"));
 
-        void ShowProgress(int states)
+        void ShowProgress(long states)
         {
             if (clock.GetElapsedTime(lastProgress) >= ProgressInterval)
             {

@@ -29,7 +29,6 @@ internal sealed class BreadthFirstSearch<TState, TAction>(StateSpace<TState, TAc
     private readonly long _start = Watchdog.RealClock.GetTimestamp();
     private readonly StateNumbers _numbers = new();
     private readonly StateGraph _graph = new();
-    private readonly List<TAction> _actions = [];
     private Level<TState> _nextLevel = new();
     private long _transitions;
     private int _expanded;
@@ -47,30 +46,24 @@ internal sealed class BreadthFirstSearch<TState, TAction>(StateSpace<TState, TAc
 
     private StateSearchResult Search()
     {
+        Counterexample? found = null;
         try
         {
             DiscoverInitialStates();
             ExpandLevels();
             _nextLevel = new();
-            _failure ??= FindCycle();
+            found = _failure is null ? space.FindLivenessViolation(_expanded, FindCycle) : Retrace(_failure);
         }
         catch (OutOfMemoryException)
         {
             (_nextLevel, _limit) = (new(), StateSearchLimit.Memory);
         }
 
-        var isAudited = _failure is null && _limit != StateSearchLimit.Memory;
-        return new StateSearchResult
+        return space.Conclude(found, _limit, options) with
         {
             States = _numbers.Count,
             Transitions = _transitions,
             Depth = Math.Max(0, _depth),
-            Limit = _failure is null ? _limit : StateSearchLimit.None,
-            Counterexample = _failure is null ? null : Retrace(_failure),
-            Unreached = space.Unreached,
-            LeftOut = [.. space.LeftOut],
-            ComponentSteps = space.Components.Sum(static component => component.Steps),
-            Audit = isAudited ? HashAudit.Of(space.Components, options.MaxAuditedSteps) : default,
         };
     }
 
@@ -158,7 +151,7 @@ internal sealed class BreadthFirstSearch<TState, TAction>(StateSpace<TState, TAc
                 AddTransition(block, taken++, index, state);
             }
 
-            _graph.EndExpansion(space.HasGoals ? state.UnmetGoals : null);
+            _graph.EndExpansion();
             _expanded++;
         }
 
@@ -209,39 +202,24 @@ internal sealed class BreadthFirstSearch<TState, TAction>(StateSpace<TState, TAc
         return number;
     }
 
-    private Failure? FindCycle() =>
-        (space.MustRest ? _graph.FindPathAroundFairCycle() : _graph.FindPathAwayFromGoal()) is { } lasso
-            ? new Failure(Violation: null, lasso)
-            : null;
+    private Counterexample? FindCycle() =>
+        _graph.FindPathAroundFairCycle() is { } lasso ? Retrace(new Failure(space.Livelock, lasso)) : null;
 
     /// <summary>Finds the actions between the states of a path, which the search did not keep.</summary>
     private Counterexample Retrace(Failure failure)
     {
-        if (failure is { Path: [], Violation: { } initial })
+        if (failure.Path is [])
         {
-            return new Counterexample(initial, Choices: [], Steps: 0);
+            return new Counterexample(failure.Violation, Choices: [], Steps: 0);
         }
 
-        var (index, state) = Find(failure.Path[0], space.InitialStates);
-        var steps = new List<(int Index, int Count)> { (index, space.InitialStates.Count) };
-        foreach (var number in failure.Path.Skip(1))
-        {
-            var before = state;
-            space.Expand(before, _actions);
-            (index, state) = Find(number, _actions.Select(action => space.Next(before, action, trace: null)));
-            steps.Add((index, _actions.Count));
-        }
-
-        var violation = failure.Violation ?? space.CheckCycle(state) ?? throw Invariant.Unreachable("No violation.");
-        return Counterexample.Of(violation, failure.LastAction is { } last ? [.. steps, last] : steps);
+        var steps = space.FindChoices(failure.Path, (number, state) => _numbers.Find(space.Hash(state)) == number);
+        return Counterexample.Of(failure.Violation, failure.LastAction is { } last ? [.. steps, last] : steps);
     }
 
-    private (int Index, TState State) Find(int number, IEnumerable<TState> candidates) =>
-        candidates.Index().First(candidate => _numbers.Find(space.Hash(candidate.Item)) == number);
-
     /// <summary>A violation in the last state of a path, or in an action of that state.</summary>
-    /// <param name="Violation">The violation; null if the path ends in a cycle that is the violation.</param>
+    /// <param name="Violation">The violation.</param>
     /// <param name="Path">The numbers of the states; empty if no initial state could be created.</param>
     /// <param name="LastAction">The index of the failing action, and the number of actions.</param>
-    private sealed record Failure(StateViolation? Violation, List<int> Path, (int Index, int Count)? LastAction = null);
+    private sealed record Failure(StateViolation Violation, List<int> Path, (int Index, int Count)? LastAction = null);
 }

@@ -44,7 +44,7 @@ internal sealed class ExpandedBlock<TState, TAction>(StateSpace<TState, TAction>
                     TakeActions(state);
                 }
 
-                States.Add(new ExpandedState(_actions.Count, fairCount, space.UnmetGoals(state)));
+                States.Add(new ExpandedState(_actions.Count, fairCount));
             }
 
             IsInterrupted = States.Count < states.Length;
@@ -73,5 +73,5 @@ internal sealed class ExpandedBlock<TState, TAction>(StateSpace<TState, TAction>
     }
 }
 
-/// <summary>The number of actions of a state, how many of the first are fair, and its unmet goals.</summary>
-internal readonly record struct ExpandedState(int ActionCount, int FairCount, uint UnmetGoals);
+/// <summary>The number of actions of a state, and how many of the first are fair.</summary>
+internal readonly record struct ExpandedState(int ActionCount, int FairCount);

@@ -14,9 +14,6 @@ internal sealed class StateGraph
     /// <summary>Where each group starts in <see cref="_targets"/>, followed by the end of the last group.</summary>
     private readonly List<int> _groupStarts = [0];
 
-    /// <summary>A bit for each goal that a state doesn't meet; empty for a system without goals.</summary>
-    private readonly List<uint> _unmet = [];
-
     private enum Visit : byte
     {
         NotStarted,
@@ -31,15 +28,7 @@ internal sealed class StateGraph
     public void AddFairTransition(int target) => _targets.Add(target);
 
     /// <summary>Ends the transitions of the state that is being expanded.</summary>
-    /// <param name="unmetGoals">A bit for each goal that the state doesn't meet; null if there are no goals.</param>
-    public void EndExpansion(uint? unmetGoals)
-    {
-        _groupStarts.Add(_targets.Count);
-        if (unmetGoals is { } unmet)
-        {
-            _unmet.Add(unmet);
-        }
-    }
+    public void EndExpansion() => _groupStarts.Add(_targets.Count);
 
     /// <summary>Returns a shortest path from an initial state to a state, including both.</summary>
     public List<int> PathTo(int state)
@@ -92,42 +81,6 @@ internal sealed class StateGraph
                 stack.Push((state, _groupStarts[state]));
             }
         }
-    }
-
-    /// <summary>Finds a state from which no fair transitions lead to some goal. Call this method once.</summary>
-    /// <returns>A shortest path to the state, continued until a state repeats; null if there is none.</returns>
-    public List<int>? FindPathAwayFromGoal()
-    {
-        // Most transitions lead to later states, so few passes from the end are needed.
-        for (var hasChanged = true; hasChanged;)
-        {
-            hasChanged = false;
-            for (var state = _unmet.Count - 1; state >= 0; state--)
-            {
-                var before = _unmet[state];
-                for (var transition = _groupStarts[state]; transition < _groupStarts[state + 1]; transition++)
-                {
-                    // A state that wasn't expanded might lead to any goal.
-                    _unmet[state] &= _targets[transition] < _unmet.Count ? _unmet[_targets[transition]] : 0;
-                }
-
-                hasChanged |= _unmet[state] != before;
-            }
-        }
-
-        if (_unmet.FindIndex(static unmet => unmet != 0) is not (>= 0 and var first))
-        {
-            return null;
-        }
-
-        // A state at rest has met all goals, so this path can always continue.
-        var path = PathTo(first);
-        for (HashSet<int> seen = []; seen.Add(path[^1]);)
-        {
-            path.Add(_targets[_groupStarts[path[^1]]]);
-        }
-
-        return path;
     }
 
     private List<int> PathAround(int repeated, List<int> stack)

@@ -35,7 +35,7 @@ public sealed record StateSearchOptions
     /// <summary>
     /// Gets a callback that regularly receives the number of states so far, or <see langword="null"/> for no callback.
     /// </summary>
-    public Action<int>? OnProgress { get; init; }
+    public Action<long>? OnProgress { get; init; }
 
     /// <summary>The maximum number of steps of each component that the audit of the state hash repeats.</summary>
     internal int MaxAuditedSteps { get; init; } = 1_000;

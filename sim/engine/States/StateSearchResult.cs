@@ -30,9 +30,9 @@ public sealed record StateSearchResult
     }
 
     /// <summary>Gets the number of distinct states.</summary>
-    public int States { get; internal init; }
+    public long States { get; internal init; }
 
-    /// <summary>Gets the number of actions that the search took.</summary>
+    /// <summary>Gets the number of actions that the search took in single states.</summary>
     public long Transitions { get; internal init; }
 
     /// <summary>Gets the depth that is complete: the search has checked all paths of up to this many actions.</summary>
@@ -67,16 +67,14 @@ public sealed record StateSearchResult
     /// <summary>The audit of the state hash. A search that finds a violation skips the audit.</summary>
     internal HashAudit Audit { get; init; }
 
-    /// <inheritdoc cref="StateSpace.Unreached"/>
-    internal IReadOnlyList<string> Unreached { get; init; } = [];
+    /// <inheritdoc cref="StateSpace.FindOmission"/>
+    internal string? Omission { get; init; }
 
     /// <summary>Explains why the search can't be trusted even within its limits; null if it can be trusted.</summary>
     internal string? Flaw => Audit.Mismatch is { } mismatch
         ? "The search took two states for the same, but they behave differently. Look for a static field or an "
             + $"ignored field that affects behavior, and for a real clock or random number.\n{mismatch}"
-        : IsComplete && Unreached.Count > 0
-            ? $"The search never reaches these situations: {string.Join(", ", Unreached)}. Increase its bounds."
-            : null;
+        : IsComplete ? Omission : null;
 
     /// <summary>Returns the counts of the search.</summary>
     public override string ToString()
@@ -84,9 +82,12 @@ public sealed record StateSearchResult
         // The workers run ahead of a search that ends early, so their steps vary.
         var steps = string.Create(
             CultureInfo.InvariantCulture, $", {ComponentSteps:n0} component steps ({Audit.Steps:n0} audited)");
+
+        // A search of sets takes no action in single states, and doesn't know the greatest depth.
+        var paths = string.Create(CultureInfo.InvariantCulture, $", {Transitions:n0} transitions, depth {Depth}");
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"{States:n0} states, {Transitions:n0} transitions, depth {Depth}{(IsComplete ? steps : "")}");
+            $"{States:n0} states{(Transitions > 0 ? paths : "")}{(IsComplete ? steps : "")}");
     }
 
     /// <summary>Says where a partial search stopped; null for any other search.</summary>

@@ -21,11 +21,8 @@ internal abstract class StateSpace
     /// <inheritdoc cref="StateSearchResult.LeftOut"/>
     public virtual IEnumerable<string> LeftOut => [];
 
-    /// <summary>Whether every cycle of fair actions violates liveness.</summary>
-    public virtual bool MustRest => true;
-
-    /// <summary>Whether states have goals. See <see cref="StateSpace{TState, TAction}.UnmetGoals"/>.</summary>
-    public virtual bool HasGoals => false;
+    /// <summary>The violation of a cycle of fair actions.</summary>
+    public abstract StateViolation Livelock { get; }
 
     /// <summary>The violation of a path that has reached <see cref="MaxDepth"/>.</summary>
     public abstract StateViolation Endless { get; }
@@ -36,13 +33,38 @@ internal abstract class StateSpace
     /// <summary>Returns the violation that an exception of an action or a check shows.</summary>
     public abstract StateViolation Describe(Exception thrown);
 
+    /// <summary>Says what a complete search should have met, but didn't; null if nothing is missing.</summary>
+    public virtual string? FindOmission() => Unreached is [_, ..] unreached
+        ? $"The search never reaches these situations: {string.Join(", ", unreached)}. Increase its bounds."
+        : null;
+
+    /// <summary>Checks liveness after the states were searched. By default, every cycle violates it.</summary>
+    /// <param name="expanded">The number of states whose actions were taken, in breadth-first order.</param>
+    /// <param name="findCycle">Finds any cycle of fair actions among those states.</param>
+    public virtual Counterexample? FindLivenessViolation(int expanded, Func<Counterexample?> findCycle) => findCycle();
+
+    /// <summary>Audits the state hash, and returns the result of a search without its counts of states.</summary>
+    public StateSearchResult Conclude(Counterexample? found, StateSearchLimit limit, StateSearchOptions options)
+    {
+        var isAudited = found is null && limit != StateSearchLimit.Memory;
+        return new StateSearchResult
+        {
+            Limit = found is null ? limit : StateSearchLimit.None,
+            Counterexample = found,
+            Omission = FindOmission(),
+            LeftOut = [.. LeftOut],
+            ComponentSteps = Components.Sum(static component => component.Steps),
+            Audit = isAudited ? HashAudit.Of(Components, options.MaxAuditedSteps) : default,
+        };
+    }
+
     /// <summary>Visits every state once, up to the first violation or limit.</summary>
     public abstract StateSearchResult Search(StateSearchOptions options);
 
     /// <summary>Follows one path, with the same checks as the search.</summary>
     /// <param name="choices">Selects the initial state and each action.</param>
     /// <param name="trace">Receives the actions and their effects.</param>
-    /// <returns>The violation that ended the path; null if no action was left, or if a state occurred again.</returns>
+    /// <returns>The violation that ended the path; null if it has ended or repeated without one.</returns>
     public abstract StateViolation? Walk(ChoiceStream choices, StateTrace trace);
 }
 
@@ -77,11 +99,31 @@ internal abstract class StateSpace<TState, TAction> : StateSpace
     /// <summary>Checks that nothing is owed in a state at rest.</summary>
     public abstract void CheckAtRest(in TState state);
 
-    /// <summary>Returns a bit for each goal that a state doesn't meet. Fair actions must lead to each.</summary>
-    public virtual uint UnmetGoals(in TState state) => 0;
+    /// <summary>Checks the fair actions by which a walk has returned to a state, each with its state.</summary>
+    /// <param name="cycle">The steps; empty if the walk has reached a state at rest.</param>
+    /// <param name="state">The last state of the walk.</param>
+    /// <returns>The violation of liveness; null if there is none.</returns>
+    public virtual StateViolation? CheckEnd(IReadOnlyList<(TState From, TAction Action)> cycle, in TState state) =>
+        cycle.Count > 0 ? Livelock : null;
 
-    /// <summary>Returns the violation of a state on a cycle of fair actions; null if the cycle is harmless.</summary>
-    public abstract StateViolation? CheckCycle(in TState state);
+    /// <summary>Returns the index and the number of the alternatives for each state of a path.</summary>
+    /// <param name="path">Something that identifies each state, from an initial state on.</param>
+    /// <param name="identifies">Whether an item of the path identifies a state.</param>
+    public List<(int Index, int Count)> FindChoices<T>(List<T> path, Func<T, TState, bool> identifies)
+    {
+        var (index, state) = InitialStates.Index().First(initial => identifies(path[0], initial.Item));
+        var (actions, steps) = (new List<TAction>(), new List<(int, int)> { (index, InitialStates.Count) });
+        foreach (var item in path.Skip(1))
+        {
+            var before = state;
+            Expand(before, actions);
+            (index, state) = actions.Select(action => Next(before, action, trace: null)).Index()
+                .First(next => identifies(item, next.Item));
+            steps.Add((index, actions.Count));
+        }
+
+        return steps;
+    }
 
     /// <summary>Lists the enabled actions of a state, and checks the state if it is at rest.</summary>
     /// <returns>The number of fair actions, which come first in the list.</returns>
@@ -100,13 +142,13 @@ internal abstract class StateSpace<TState, TAction> : StateSpace
     }
 
     /// <inheritdoc/>
-    public sealed override StateSearchResult Search(StateSearchOptions options) =>
+    public override StateSearchResult Search(StateSearchOptions options) =>
         new BreadthFirstSearch<TState, TAction>(this, options).Run();
 
     /// <inheritdoc/>
     public sealed override StateViolation? Walk(ChoiceStream choices, StateTrace trace)
     {
-        var actions = new List<TAction>();
+        var (actions, path) = (new List<TAction>(), new List<(TState, TAction)>());
         var depths = new Dictionary<ulong, int>();
         var fairFrom = 0;
         try
@@ -114,24 +156,27 @@ internal abstract class StateSpace<TState, TAction> : StateSpace
             var state = InitialStates[Counterexample.Choose(choices, InitialStates.Count)];
             for (var depth = 0; depth < MaxDepth; depth++)
             {
-                if (!depths.TryAdd(Hash(state), depth))
-                {
-                    return depths[Hash(state)] >= fairFrom ? CheckCycle(state) : null;
-                }
-
-                var fairCount = Expand(state, actions);
-                if (actions.Count == 0)
+                var first = depths.TryAdd(Hash(state), depth) ? depth : depths[Hash(state)];
+                if (first < fairFrom)
                 {
                     return null;
                 }
 
+                var fairCount = Expand(state, actions);
+                var violation = first < depth || fairCount == 0 ? CheckEnd(path[first..], state) : null;
+                if (violation is not null || actions.Count == 0)
+                {
+                    return violation;
+                }
+
                 var index = Counterexample.Choose(choices, actions.Count);
                 fairFrom = index < fairCount ? fairFrom : depth + 1;
+                path.Add((state, actions[index]));
                 trace.BeginStep(choices.Made.Count);
                 state = Next(state, actions[index], trace);
             }
 
-            return Endless;
+            return depths.Count == MaxDepth ? Endless : null;
         }
         catch (Exception thrown) when (IsFailure(thrown))
         {

@@ -13,7 +13,11 @@ internal static class MethodBodies
         .Select(static field => field.GetValue(null)).OfType<OpCode>().ToDictionary(static code => code.Value);
 
     /// <summary>Lists the fields and methods in the instructions of a method, in order.</summary>
-    public static IEnumerable<MemberInfo> MembersUsedBy(MethodBase method)
+    public static IEnumerable<MemberInfo> MembersUsedBy(MethodBase method) =>
+        InstructionsOf(method).Select(static instruction => instruction.Member).OfType<MemberInfo>();
+
+    /// <summary>Lists the instructions of a method, in order.</summary>
+    public static IEnumerable<Instruction> InstructionsOf(MethodBase method)
     {
         var body = method.GetMethodBody()?.GetILAsByteArray() ?? [];
         for (var offset = 0; offset < body.Length;)
@@ -21,22 +25,26 @@ internal static class MethodBodies
             var code = Codes[body[offset] == TwoBytePrefix
                 ? BinaryPrimitives.ReadInt16BigEndian(body.AsSpan(offset))
                 : body[offset]];
-            offset += code.Size;
-            if (code.OperandType is OperandType.InlineField or OperandType.InlineMethod
-                && Resolve(method, ReadInt32(body, offset)) is { } member)
-            {
-                yield return member;
-            }
-
-            offset += code.OperandType switch
+            var operand = offset + code.Size;
+            var end = operand + code.OperandType switch
             {
                 OperandType.InlineNone => 0,
                 OperandType.ShortInlineBrTarget or OperandType.ShortInlineI or OperandType.ShortInlineVar => 1,
                 OperandType.InlineVar => 2,
                 OperandType.InlineI8 or OperandType.InlineR => 8,
-                OperandType.InlineSwitch => 4 * (1 + ReadInt32(body, offset)),
+                OperandType.InlineSwitch => 4 * (1 + ReadInt32(body, operand)),
                 _ => 4,
             };
+            var member = code.OperandType is OperandType.InlineField or OperandType.InlineMethod
+                ? Resolve(method, ReadInt32(body, operand))
+                : null;
+            yield return new Instruction(offset, code, member, code.OperandType switch
+            {
+                OperandType.ShortInlineBrTarget => end + unchecked((sbyte)body[operand]),
+                OperandType.InlineBrTarget => end + ReadInt32(body, operand),
+                _ => null,
+            });
+            offset = end;
         }
     }
 
@@ -56,4 +64,7 @@ internal static class MethodBodies
             return null;
         }
     }
+
+    /// <summary>An instruction, with the member that it uses and the offset to which it branches, if any.</summary>
+    public readonly record struct Instruction(int Offset, OpCode Code, MemberInfo? Member, int? Target);
 }

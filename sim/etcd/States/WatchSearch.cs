@@ -58,6 +58,7 @@ internal sealed class WatchSearch(WatchBounds bounds, ConformanceOptions options
         {
             Goals = [static system => system.FindOwed()],
             LeftOut = _leftOut,
+            IsBuiltIn = true,
             Rules = Rules,
             Describe = Violations.Of,
             NeverRests = Violations.NeverRests,

@@ -3,7 +3,7 @@ using Vigil.Model;
 namespace Vigil.Sim.ModelChecker;
 
 /// <summary>The writes and the compactions of one store, in a form that is cheap to hash.</summary>
-internal sealed class ModelTimeline : IStoreHistory
+internal sealed record ModelTimeline : IStoreHistory
 {
     /// <summary>One bit for each revision at which the store was compacted. No scope has 64 revisions.</summary>
     private ulong _compactions = 1;

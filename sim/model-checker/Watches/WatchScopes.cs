@@ -1,3 +1,4 @@
+using static Vigil.Sim.ModelChecker.ClientScope;
 using static Vigil.Sim.ModelChecker.Situations;
 using static Vigil.Sim.ModelChecker.MemberRole;
 using static Vigil.Sim.ModelChecker.WatchScope;
@@ -19,7 +20,7 @@ internal static class WatchScopes
         Writes = 3,
         WriteKinds = [PutA, DeleteBoth],
         Compactions = 1,
-        Breaks = 2,
+        Breaks = AnyNumber,
         ProgressRequests = 1,
     };
 
@@ -60,7 +61,17 @@ internal static class WatchScopes
             Breaks = 1,
             ProgressRequests = 2,
         },
-        Failover with { Name = "watch-failover-large", Writes = 4, Starts = [0, 2, 3], Breaks = 3 },
+        Failover with { Name = "watch-failover-large", Writes = 4, Starts = [0, 2, 3] },
+        Failover with { Name = "watch-writes-large", Writes = 5 },
+        new ClientScope("watch-reset-large", Resuming | LostHistory | KeptHistory | CompactionError | LaggingMember)
+        {
+            Endpoints = [Leader, Follower],
+            Starts = [0],
+            Writes = 2,
+            Compactions = 1,
+            Breaks = AnyNumber,
+            Resets = 2,
+        },
         Combined with
         {
             Name = "watch-combined-large",
@@ -181,7 +192,7 @@ internal static class WatchScopes
         {
             Writes = 3,
             Compactions = 1,
-            Breaks = 2,
+            Breaks = AnyNumber,
             ProgressRequests = 1,
         },
         new("watch-ticks", Resuming | Notification | Cancellation)

@@ -101,6 +101,129 @@ public sealed class DeclaredSearchTests
         StateSearch.Of(() => new object()).Action("run", _ => Task.Run(() => { })).Run().Failure?.Message,
         StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_exception_in_a_discarded_task_is_a_violation(bool yields)
+    {
+        var search = StateSearch.Of(() => new Auditor(yields));
+
+        var lost = search.Action("audit", auditor => { _ = auditor.ThrowAsync(); }).AtMost(1).Run().Failure;
+
+        Assert.Contains("Auditor.ThrowAsync, and nothing awaits", lost?.Message, StringComparison.Ordinal);
+        search.Action("audit", auditor => auditor.AwaitLaterAsync()).AtMost(2).Check();
+    }
+
+    [Fact]
+    public void An_action_that_never_runs_makes_the_search_incomplete()
+    {
+        var search = StateSearch.Of(() => new Shop(stock: 1))
+            .Action("restock", shop => shop.Restock()).When(shop => shop.Stock == 0);
+
+        Assert.Contains("never takes these actions: restock.", search.Run().Incomplete, StringComparison.Ordinal);
+        search.AtMost(0).Check();
+    }
+
+    [Theory]
+    [InlineData(2, true)]
+    [InlineData(6, false)]
+    public void The_time_advances_with_the_timers(int seconds, bool holds)
+    {
+        var result = StateSearch.Of(world => new Lease(world.Clock))
+            .Action("work", lease => lease.WorkAsync(TimeSpan.FromSeconds(seconds))).AtMost(2)
+            .Always("one worker", lease => lease.Workers <= 1)
+            .Run();
+
+        Assert.Equal((holds, null), (result.IsComplete, result.Incomplete));
+    }
+
+    [Fact]
+    public void A_time_that_is_read_but_never_advances_makes_the_search_incomplete()
+    {
+        var search = StateSearch.Of(world => new Lease(world.Clock))
+            .Action("work", lease => lease.WorkAsync(TimeSpan.Zero)).AtMost(2);
+
+        Assert.Contains("the time stands still", search.Run().Incomplete, StringComparison.Ordinal);
+        search.Ignore<TimeProvider>().Check();
+    }
+
+    [Fact]
+    public void A_trace_names_the_tasks_and_shows_the_changed_fields()
+    {
+        var story = StateSearch.Of(() => new Shop(stock: 1))
+            .Action("buy", shop => shop.BuyAsync()).AtMost(1)
+            .Always("in stock", shop => shop.Stock > 0)
+            .Run().Failure!.Story;
+
+        Assert.Contains(story, line => line.EndsWith("search: \"buy\" continues", StringComparison.Ordinal));
+        Assert.Contains(story, line => line.EndsWith("state: Stock = 0, Buyers = 0", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void The_order_of_a_set_or_a_dictionary_counts_only_if_code_can_observe_it()
+    {
+        Assert.Equal(8, CountStates((votes, voter) => votes.Count(voter)));
+        Assert.Equal(16, CountStates((votes, voter) => votes.Queue(voter)));
+
+        static long CountStates(Action<Votes, int> vote) => StateSearch.Of(() => new Votes())
+            .Action("vote", _ => Enumerable.Range(0, 3), vote).Run().States;
+    }
+
+    private sealed class Votes
+    {
+        private readonly Dictionary<int, string> _ballots = [];
+        private readonly HashSet<int> _waiting = [];
+
+        public HashSet<int> Voters { get; } = [];
+
+        public void Count(int voter)
+        {
+            Voters.Add(voter);
+            _ballots[voter] = _ballots.Values.All(ballot => ballot == "yes") ? "yes" : "no";
+        }
+
+        public int Queue(int voter) => _waiting.Add(voter) ? _waiting.First() : 0;
+    }
+
+    private sealed class Auditor(bool yields)
+    {
+        public async Task ThrowAsync()
+        {
+            if (yields)
+            {
+                await Task.Yield();
+            }
+
+            throw new InvalidOperationException("The audit has failed.");
+        }
+
+        public async Task AwaitLaterAsync()
+        {
+            var audit = ThrowAsync();
+            await Task.Yield();
+            await audit.ConfigureAwait(
+                ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private sealed class Lease(TimeProvider clock)
+    {
+        private DateTimeOffset _end;
+
+        public int Workers { get; private set; }
+
+        public async Task WorkAsync(TimeSpan half)
+        {
+            if (clock.GetUtcNow() >= _end)
+            {
+                (_end, Workers) = (clock.GetUtcNow().AddSeconds(5), Workers + 1);
+                await Task.Delay(half, clock);
+                await Task.Delay(half, clock);
+                Workers--;
+            }
+        }
+    }
+
     private sealed class Shop(int stock, bool checksEarly = false)
     {
         public int Stock { get; private set; } = stock;

@@ -10,7 +10,7 @@ public sealed class StateHashTests
     private readonly StateHasher _hasher = new(IgnoredFields.Rules);
 
     [Fact]
-    public void Every_ignored_field_exists() => Assert.Empty(IgnoredFields.Rules.UnknownFields);
+    public void Every_ignored_field_exists() => Assert.Empty(DeadValues.Rules.UnknownFields);
 
     [Fact]
     public void Equal_graphs_have_equal_hashes_and_other_graphs_do_not()

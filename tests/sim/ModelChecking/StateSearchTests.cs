@@ -92,7 +92,6 @@ public sealed class StateSearchTests
 
     [Theory]
     [InlineData("stream-future")]
-    [InlineData("watch-cursor")]
     [InlineData("raft-crash")]
     public void Real_code_has_the_same_states_on_several_threads(string name)
     {

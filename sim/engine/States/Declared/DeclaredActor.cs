@@ -1,3 +1,5 @@
+using System.Numerics;
+using System.Reflection;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Engine;
@@ -18,18 +20,34 @@ internal enum MoveKind
 /// <summary>A step of a declared system, by its index among the steps of its kind, and that of its argument.</summary>
 internal readonly record struct Move(MoveKind Kind, int Index, int Argument = 0);
 
+/// <summary>A step that a fair execution doesn't postpone forever.</summary>
+/// <param name="Move">The step.</param>
+/// <param name="Duty">Identifies the step in later states; 0 if it needn't happen before an older step.</param>
+/// <param name="IsTimeout">Whether it is a timer that gives up a wait.</param>
+internal readonly record struct FairMove(Move Move, ulong Duty, bool IsTimeout = false)
+{
+    /// <summary>The duty of the oldest continuation. Each continuation that is postponed becomes the oldest.</summary>
+    public const ulong OldestContinuation = 1;
+
+    /// <summary>The same for timers. It is also the output of each step that fires or cancels that timer.</summary>
+    public const ulong OldestTimer = 2;
+}
+
 /// <summary>What the search needs to know about a state of a declared system.</summary>
 /// <param name="Fair">The enabled fair steps.</param>
 /// <param name="Optional">The other enabled steps.</param>
-/// <param name="UnmetGoals">A bit for each goal that the state doesn't meet.</param>
+/// <param name="Unmet">The goals that the state doesn't meet.</param>
 /// <param name="AtRest">The violation of a state at rest; null if there is none.</param>
-internal sealed record DeclaredView(Move[] Fair, Move[] Optional, uint UnmetGoals, StateViolation? AtRest);
+internal sealed record DeclaredView(FairMove[] Fair, Move[] Optional, Goals Unmet, StateViolation? AtRest);
 
 /// <summary>One instance of a declared system. An output is the hash of a line that the system writes.</summary>
 internal sealed class DeclaredActor<T> : Actor<Move, ulong, DeclaredView>
     where T : class
 {
+    private static readonly FieldInfo? Continuation = typeof(Task).GetField("m_continuationObject", HashRules.Declared);
+
     private readonly Declarations<T> _declared;
+    private readonly SystemFields? _fields;
     private readonly StateWorld _world;
     private readonly T _system;
 
@@ -38,95 +56,168 @@ internal sealed class DeclaredActor<T> : Actor<Move, ulong, DeclaredView>
 
     /// <summary>Creates the system.</summary>
     /// <param name="declared">The declarations.</param>
-    /// <param name="reached">Receives the situations.</param>
-    public DeclaredActor(Declarations<T> declared, NameSet reached)
+    /// <param name="log">Receives what the system reports.</param>
+    /// <param name="fields">Reads the fields of the system; null if the search is built in.</param>
+    public DeclaredActor(Declarations<T> declared, StateLog log, SystemFields? fields)
     {
-        (_declared, _world, _taken) = (declared, new StateWorld(reached), new int[declared.Actions.Length]);
+        (_declared, _fields, _taken) = (declared, fields, new int[declared.Actions.Length]);
+        _world = new StateWorld(log, declared.IgnoresTime || declared.IsBuiltIn);
         T? system = null;
         Guard(() => _world.Context.Run(() => system = declared.Create(_world)));
         _system = system ?? throw new InvalidOperationException("The function that creates the system returned null.");
+        fields?.NoteLocks(_system);
     }
 
     /// <inheritdoc/>
     public override void Apply(Move input)
     {
-        var outputs = Outputs;
-        Apply(input, outputs is null ? null : (_, text) => outputs.Add(Hash64.Append<char>(0, text)), describe: null);
+        if (Outputs is not { } outputs)
+        {
+            // This step was guarded when the search first took it.
+            Take(input);
+            return;
+        }
+
+        var oldest = _world.Timers.OldestTimer;
+        Apply(input, (_, text) => outputs.Add(Hash64.Append<char>(0, text)));
+        if (oldest is not null && oldest != _world.Timers.OldestTimer)
+        {
+            outputs.Add(FairMove.OldestTimer);
+        }
     }
 
     /// <summary>Takes a step, and adds it and its effects to a trace.</summary>
     public void Apply(Move input, StateTrace trace)
     {
         _world.Log.Observe = trace.Observe;
-        Apply(input, trace.Add, text => trace.Add("search", text));
+        trace.Add("search", Describe(input));
+        var before = _fields?.Read(_system) ?? [];
+        try
+        {
+            Apply(input, trace.Add);
+        }
+        finally
+        {
+            if (_fields?.DescribeChanges(before, _system) is [_, ..] changes)
+            {
+                trace.Add("state", changes);
+            }
+        }
     }
 
     /// <inheritdoc/>
     public override DeclaredView Inspect()
     {
-        Move[] fair =
+        var (context, clock) = (_world.Context, _world.Timers);
+        FairMove[] fair =
         [
-            .. Enumerable.Range(0, _world.Context.Pending).Select(static i => new Move(MoveKind.Continuation, i)),
-            .. ListActions(isFair: true),
-            .. Enumerable.Range(0, _world.Timers.PendingTimers).Select(static i => new Move(MoveKind.Timer, i)),
+            .. Enumerable.Range(0, context.Pending).Select(static index =>
+                new FairMove(new(MoveKind.Continuation, index), index == 0 ? FairMove.OldestContinuation : 0)),
+            .. ListActions(isFair: true).Select(move => new FairMove(move, Hash64.Append<char>(0, Describe(move)))),
+            .. clock.NextTimers.Select(index => new FairMove(
+                new(MoveKind.Timer, index), index == 0 ? FairMove.OldestTimer : 0, IsTimeout(clock.StateOf(index)))),
         ];
         Move[] optional = [.. ListActions(isFair: false)];
         _world.Log.Reached.AddRange(
             _declared.Situations.Where(one => one.Holds?.Invoke(_system) == true).Select(static one => one.Name));
-        var unmet = _declared.Goals.Index()
-            .Aggregate(0U, (bits, goal) => goal.Item(_system) is null ? bits : bits | (1U << goal.Index));
+        var unmet = _declared.Goals.Index().Where(goal => goal.Item(_system) is not null).Aggregate(
+            (context.Tasks.Any(static task => task.MustFinish) ? Goals.ActionsFinish : Goals.None)
+                | (!context.HasWork && _fields?.FindAwaitedLock(_system) is not null ? Goals.LocksAreFree : Goals.None)
+                | (fair.Length > 0 && _declared.AtRest.Length > 0 ? Goals.Rest : Goals.None),
+            static (goals, goal) => goals | (Goals)((ulong)Goals.FirstDeclared << goal.Index));
         var atRest = fair.Length > 0 ? null : FindViolation(_declared.AtRest.Concat(_declared.Goals));
         return FindViolation(_declared.Invariants) is { } violation
             ? throw new StateViolationException(violation)
-            : new DeclaredView(fair, optional, unmet, atRest);
+            : new DeclaredView(fair, optional, unmet, atRest is null ? null : Explain(atRest, "No fair step is left."));
     }
 
-    /// <summary>Returns the first violation that some checks find; null if they all pass.</summary>
-    public StateViolation? FindViolation(IEnumerable<Func<T, StateViolation?>> checks) =>
+    /// <summary>Describes the first of some goals that this state doesn't meet, and why it never will.</summary>
+    public StateViolation DescribeUnmet(Goals goals, string cause)
+    {
+        if ((goals & Goals.NoDeadlock) != Goals.None)
+        {
+            var advice = goals.HasFlag(Goals.ActionsFinish)
+                ? "An action can never finish. If it may wait for work forever, declare that with MayWait."
+                : $"The semaphore {_fields?.FindAwaitedLock(_system)} is never released.";
+            return Explain(new StateViolation("Deadlock", Guarantee: "", advice), cause: "");
+        }
+
+        var index = BitOperations.TrailingZeroCount((ulong)goals / (ulong)Goals.FirstDeclared);
+        var unmet = goals.HasFlag(Goals.Rest) ? null : _declared.Goals[index](_system);
+        return Explain(unmet ?? _declared.NeverRests("Fair steps are always left."), cause);
+    }
+
+    /// <summary>Whether a timer ends a wait for something else, by the object that it passes to its callback.</summary>
+    private static bool IsTimeout(object? state) => state is CancellationTokenSource
+        || (state is Task && Array.Exists(
+            [state, Continuation?.GetValue(state)],
+            static one => one?.GetType().Name.Split('`')[0]
+                is "CancellationPromise" or "CompleteOnInvokePromise" or "TwoTaskWhenAnyPromise"));
+
+    /// <summary>Adds a cause, and where each task waits.</summary>
+    private StateViolation Explain(StateViolation violation, string cause) => violation with
+    {
+        Message = $"{violation.Message} {cause}".TrimEnd() + string.Concat(
+            from task in _world.Context.Tasks
+            where !_declared.IsBuiltIn && !_world.Context.HasWork
+            select $"\n  {task} {WaitDescription.Describe(task.Task)}"),
+    };
+
+    private StateViolation? FindViolation(IEnumerable<Func<T, StateViolation?>> checks) =>
         checks.Select(check => check(_system)).FirstOrDefault(static violation => violation is not null);
 
     /// <summary>Code on another thread would change states behind the search's back.</summary>
-    private static void Guard(Action code)
+    private void Guard(Action code)
     {
-        if (Exits.Find(code) is { } exit)
+        Exit? exit = null;
+        var lost = DiscardedTasks.FindFailure(() => exit = Exits.Find(code), owner: this);
+        if (exit is not null)
         {
             var advice = "In a state search, the process and its clock are the StateWorld of StateSearch.Of.";
             throw new StateViolationException(new StateViolation("Escape", Guarantee: "", $"{exit.Words} {advice}"));
         }
+
+        if (lost is not null)
+        {
+            var where = $"It was thrown in {CodeNames.OfThrow(lost)}, and nothing awaits the failed task.";
+            var violation = _declared.Describe(lost);
+            throw new StateViolationException(violation with { Message = $"{violation.Message} {where}" });
+        }
     }
 
-    private void Apply(Move input, Action<string, string>? write, Action<string>? describe)
+    private void Apply(Move input, Action<string, string> write)
     {
         _world.Log.Write = write;
-        if (write is null)
-        {
-            // This step was guarded when the search first took it.
-            Take(input, describe);
-            return;
-        }
-
-        Guard(() => Take(input, describe));
+        Guard(() => Take(input));
         _world.Log.Write = null;
     }
 
-    private void Take(Move input, Action<string>? describe)
+    private string Describe(Move input) => input.Kind switch
+    {
+        MoveKind.Continuation => $"{_world.Context.NameOf(input.Index)} continues",
+        MoveKind.Timer => _world.Context.FindTask(_world.Timers.StateOf(input.Index)) is { } task
+            ? $"the timer of {task} fires"
+            : $"pending timer {input.Index + 1} fires",
+        _ => _declared.Actions[input.Index].Describe(_system, input.Argument),
+    };
+
+    private void Take(Move input)
     {
         var context = _world.Context;
         switch (input.Kind)
         {
             case MoveKind.Continuation:
-                describe?.Invoke(
-                    $"{(context.NameOf(input.Index) is [_, ..] method ? method : "a callback")} continues");
                 context.RunNext(input.Index);
                 break;
             case MoveKind.Timer:
-                describe?.Invoke($"pending timer {input.Index + 1} fires");
                 context.Run(() => _world.Timers.Fire(input.Index));
                 break;
             default:
                 var action = _declared.Actions[input.Index];
+                var mustFinish = !action.MayWait && !_declared.IsBuiltIn;
                 _taken[input.Index] += action.MaxCount is null ? 0 : 1;
-                context.Run(() => context.Track(action.Run(_system, input.Argument, describe)));
+                _world.Log.Taken[input.Index] = true;
+                context.Run(() => context.Track(action.Run(_system, input.Argument), action.Name, mustFinish));
                 break;
         }
     }

@@ -5,7 +5,7 @@ namespace Vigil.Sim.Testing;
 /// <summary>Declares the actions and the properties of a system. Each method returns a new search.</summary>
 /// <remarks>
 /// An exception from an action or from a task of the system is a violation. An action that returns an incomplete task
-/// continues beside later actions. Conditions must not change the system.
+/// continues beside later actions, and must be able to finish. Conditions must not change the system.
 /// </remarks>
 /// <typeparam name="T">The system.</typeparam>
 public sealed class StateSearch<T> : StateSearch
@@ -76,6 +76,11 @@ public sealed class StateSearch<T> : StateSearch
         return ChangeLast(last => last with { IsEnabled = system => last.IsEnabled(system) && condition(system) });
     }
 
+    /// <summary>Allows the action that was added last to wait forever, as a consumer of an empty queue does.</summary>
+    /// <remarks>Otherwise, an action that can never finish is a deadlock.</remarks>
+    /// <exception cref="InvalidOperationException">No action was added.</exception>
+    public StateSearch<T> MayWait() => ChangeLast(static action => action with { MayWait = true });
+
     /// <summary>Adds an invariant, which must hold in every state.</summary>
     /// <param name="name">The name that reports show.</param>
     /// <param name="holds">The condition.</param>
@@ -105,23 +110,32 @@ public sealed class StateSearch<T> : StateSearch
         AtRest = declared.AtRest.Add(ToCheck(name, holds, "No fair action is left, but the condition doesn't hold.")),
     });
 
-    /// <summary>Requires that from every state, fair actions alone can make a condition true.</summary>
+    /// <summary>Requires that from every state, fair actions alone eventually make a condition true.</summary>
+    /// <remarks>
+    /// A cycle in which the condition stays false is a livelock, unless it postpones a fair step forever.
+    /// </remarks>
     /// <exception cref="InvalidOperationException">The search already has 32 such conditions.</exception>
     /// <inheritdoc cref="Always"/>
     public StateSearch<T> Eventually(string name, Func<T, bool> holds) => _declared.Goals.Length == MaxGoals
         ? throw new InvalidOperationException($"A search has at most {MaxGoals} conditions of Eventually.")
         : With(declared => declared with
         {
-            Goals = declared.Goals.Add(ToCheck(name, holds, "After the last step, the condition can never hold.")),
+            Goals = declared.Goals.Add(ToCheck(name, holds, "The condition doesn't hold.")),
         });
 
     /// <summary>Leaves out of the state what doesn't affect behavior, such as a counter or a logger.</summary>
+    /// <remarks>For <see cref="TimeProvider"/>, the time stands still, and any pending timer can fire next.</remarks>
     /// <typeparam name="TOwner">The type that declares the fields.</typeparam>
     /// <param name="fields">The names of fields or auto-properties; none to leave out the whole type.</param>
     /// <exception cref="ArgumentException">The type declares no field with one of the names.</exception>
     public StateSearch<T> Ignore<TOwner>(params string[] fields)
     {
         ArgumentNullException.ThrowIfNull(fields);
+        if (typeof(TOwner) == typeof(TimeProvider) && fields.Length == 0)
+        {
+            return With(static declared => declared with { IgnoresTime = true });
+        }
+
         var rules = fields.Length == 0
             ? new HashRules(_declared.Rules) { ConstantTypes = [typeof(TOwner)] }
             : new HashRules(_declared.Rules) { IgnoredFields = [(typeof(TOwner), [.. fields])] };
@@ -176,12 +190,12 @@ public sealed class StateSearch<T> : StateSearch
         ArgumentException.ThrowIfNullOrEmpty(name);
         ArgumentNullException.ThrowIfNull(arguments);
         ArgumentNullException.ThrowIfNull(run);
-        var action = new DeclaredAction<T>(name, isFair, system => arguments(system).Count(), (system, index, log) =>
-        {
-            var argument = arguments(system).ElementAt(index);
-            log?.Invoke($"{name} {argument}".TrimEnd());
-            return run(system, argument);
-        });
+        var action = new DeclaredAction<T>(
+            name,
+            isFair,
+            system => arguments(system).Count(),
+            (system, index) => $"{name} {arguments(system).ElementAt(index)}".TrimEnd(),
+            (system, index) => run(system, arguments(system).ElementAt(index)));
         return With(declared => declared with { Actions = declared.Actions.Add(action) });
     }
 

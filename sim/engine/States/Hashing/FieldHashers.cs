@@ -60,8 +60,17 @@ internal sealed class FieldHashers(HashRules rules)
             ? throw new NotSupportedException(
                 $"A state search can't read the field {unreadable.Name} of {unreadable.DeclaringType}. If the object "
                 + "that has it doesn't affect behavior, leave it out with Ignore.")
-            : Expression.Block(typeof(void), fields.Select(field => AddValue(Expression.Field(owner, field))));
+            : Expression.Block(typeof(void), fields.Select(field => AddField(Expression.Field(owner, field), field)));
     }
+
+    private Expression AddField(Expression value, FieldInfo field) =>
+        rules.All(static its => its.Unordered).Any(selects => selects(field))
+            ? Expression.Call(
+                Hasher,
+                field.FieldType.GenericTypeArguments is [_] ? nameof(HeapHasher.AddSet) : nameof(HeapHasher.AddMap),
+                field.FieldType.GenericTypeArguments,
+                value)
+            : AddValue(value);
 
     private Expression AddValue(Expression value) => value.Type switch
     {

@@ -39,6 +39,9 @@ internal sealed class HashRules(HashRules? inherited)
     /// <summary>Returns what to hash of a type in addition to its fields or items; null for nothing.</summary>
     public Func<Type, Action<HeapHasher, object>?>[] Additions { get; init; } = [];
 
+    /// <summary>Selects the fields whose set or dictionary is hashed regardless of its order.</summary>
+    public Func<FieldInfo, bool>[] Unordered { get; init; } = [];
+
     /// <summary>The ignored fields that don't exist, for example because the runtime has renamed them.</summary>
     public IEnumerable<string> UnknownFields =>
         from entry in All(static rules => rules.IgnoredFields)
@@ -71,5 +74,6 @@ internal sealed class HashRules(HashRules? inherited)
     }
 
     /// <summary>The name of a field, or of the property or parameter that the field belongs to.</summary>
-    private static string NameOf(FieldInfo field) => field.Name.TrimStart('<').Split('>')[0];
+    public static string NameOf(FieldInfo field) =>
+        field.Name.TrimStart('<').Split('>')[0] is [_, ..] name ? name : field.Name;
 }

@@ -28,6 +28,11 @@ internal sealed class HeapHasher(HashRules rules, bool tracksIdentity = true)
     private int _visitedCount;
     private ulong _hash;
 
+    /// <summary>Hashes keys to sort them. It sorts nothing itself, because a key can refer to its collection.</summary>
+    private HeapHasher? _keys;
+
+    private bool Sorts { get; init; } = true;
+
     /// <summary>Hashes an object graph. The hash of a delegate is valid only in this process.</summary>
     public ulong Hash(object root)
     {
@@ -65,6 +70,19 @@ internal sealed class HeapHasher(HashRules rules, bool tracksIdentity = true)
 
         AddNumber(type.Tag);
         type.AddContent(this, item);
+    }
+
+    /// <summary>Adds the items of a set regardless of their order.</summary>
+    public void AddSet<T>(HashSet<T>? set) => AddSorted(set, static item => item);
+
+    /// <summary>Adds the pairs of a dictionary regardless of their order.</summary>
+    public void AddMap<TKey, TValue>(Dictionary<TKey, TValue>? map)
+        where TKey : notnull => AddSorted(map, static pair => pair.Key);
+
+    private void AddSorted<T>(IEnumerable<T>? items, Func<T, object?> keyOf)
+    {
+        var keys = Sorts ? _keys ??= new HeapHasher(rules) { Sorts = false } : null;
+        AddObject(keys is null ? items : items?.OrderBy(item => keyOf(item) is { } key ? keys.Hash(key) : 0).ToArray());
     }
 
     private KnownType Find(Type type)

@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 using System.Threading.Tasks.Sources;
 using Vigil.Seams;
@@ -63,12 +64,12 @@ internal static class RuntimeRules
             By<ExceptionDispatchInfo>(static (hasher, captured) => hasher.AddObject(captured.SourceException)),
             By<MemberInfo>(static (hasher, member) => hasher.AddObject(member.ToString())),
         ],
-        Structs = [AddMemory, AddRegistration],
+        Structs = [AddMemory, AddRegistration, AddPromise],
         Additions = [WaitingCallsOf],
     };
 
     /// <summary>The rules for any code.</summary>
-    public static HashRules Exact { get; } = new(Basic) { Additions = [FreeSlotsOf] };
+    public static HashRules Exact { get; } = new(Basic) { Additions = [FreeSlotsOf], Unordered = [HiddenOrder.IsOf] };
 
     private static Type? ChannelType(string name) =>
         Type.GetType($"System.Threading.Channels.{name}, System.Threading.Channels");
@@ -78,10 +79,23 @@ internal static class RuntimeRules
     /// <summary>A source reuses the node of an ended registration, so only its token counts.</summary>
     private static void AddRegistration(HeapHasher hasher, CancellationTokenRegistration registration)
     {
-        object boxed = registration;
-        var node = RegisteredNode.GetValue(boxed);
+        var boxed = registration == default ? null : (object)registration;
+        var node = boxed is null ? null : RegisteredNode.GetValue(boxed);
         var hasEnded = node is not null && !Equals(NodeId.GetValue(node), RegisteredId.GetValue(boxed));
         hasher.AddObject(hasEnded ? registration.Token : node);
+    }
+
+    /// <summary>The completed promise of an async iterator has run its continuation, and never runs it again.</summary>
+    private static void AddPromise(HeapHasher hasher, ManualResetValueTaskSourceCore<bool> promise)
+    {
+        var isCompleted = Promise<bool>.IsCompleted(ref promise);
+        hasher.AddNumber(isCompleted ? 1 : 0);
+        hasher.AddNumber(Promise<bool>.Result(ref promise) ? 1 : 0);
+        hasher.AddNumber(promise.RunContinuationsAsynchronously ? 1 : 0);
+        hasher.AddObject(Promise<bool>.Error(ref promise));
+        hasher.AddObject(isCompleted ? null : Promise<bool>.Continuation(ref promise));
+        hasher.AddObject(isCompleted ? null : Promise<bool>.State(ref promise));
+        hasher.AddObject(isCompleted ? null : Promise<bool>.Context(ref promise));
     }
 
     private static FieldInfo FieldOf(Type? type, string name) =>
@@ -148,5 +162,26 @@ internal static class RuntimeRules
             [PropertyInfo property] => property.GetValue(owner),
             _ => throw Invariant.Unreachable($"{owner.GetType()} of this .NET has no member {name}."),
         };
+    }
+
+    private static class Promise<T>
+    {
+        [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_completed")]
+        public static extern ref bool IsCompleted(ref ManualResetValueTaskSourceCore<T> promise);
+
+        [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_result")]
+        public static extern ref T Result(ref ManualResetValueTaskSourceCore<T> promise);
+
+        [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_error")]
+        public static extern ref ExceptionDispatchInfo? Error(ref ManualResetValueTaskSourceCore<T> promise);
+
+        [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_continuation")]
+        public static extern ref Action<object?>? Continuation(ref ManualResetValueTaskSourceCore<T> promise);
+
+        [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_continuationState")]
+        public static extern ref object? State(ref ManualResetValueTaskSourceCore<T> promise);
+
+        [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_capturedContext")]
+        public static extern ref object? Context(ref ManualResetValueTaskSourceCore<T> promise);
     }
 }

@@ -3,10 +3,10 @@ namespace Vigil.Sim.ModelChecker;
 /// <summary>The actions of a client, its consumers, the network and the members.</summary>
 internal enum ClientActionKind : byte
 {
-    /// <summary>The target member makes a write. The argument is a <see cref="WriteKind"/>.</summary>
+    /// <summary>A member makes a write. The argument is a <see cref="WriteKind"/>.</summary>
     Write,
 
-    /// <summary>The target member compacts. The argument is the revision.</summary>
+    /// <summary>A member compacts. The argument is the revision.</summary>
     Compact,
 
     /// <summary>A request arrives on the target call. The argument is the message.</summary>
@@ -33,7 +33,7 @@ internal enum ClientActionKind : byte
     /// <summary>The target consumer asks for its next response.</summary>
     Pull,
 
-    /// <summary>The target consumer requests progress.</summary>
+    /// <summary>The target consumer requests progress. The argument is 1 if a response is owed.</summary>
     RequestProgress,
 
     /// <summary>The target consumer cancels its watch.</summary>
@@ -61,6 +61,6 @@ internal enum ResetKind : byte
 
 /// <summary>An action of the system, which is also the input of the client or member that it concerns.</summary>
 /// <param name="Kind">Determines what the target and the argument mean.</param>
-/// <param name="Target">The index of a member, call, timer or consumer.</param>
+/// <param name="Target">The index of a call, timer or consumer.</param>
 /// <param name="Argument">A write, a revision, or a number from the <see cref="MessageTable"/>.</param>
 internal readonly record struct ClientAction(ClientActionKind Kind, int Target, int Argument = 0);

@@ -13,22 +13,7 @@ namespace Vigil.Sim.ModelChecker;
 /// <param name="BusyConsumers">The consumers that have a response, and have not asked for the next response.</param>
 /// <param name="Timers">The number of pending timers.</param>
 /// <param name="Situations">The situations that its shared watches have been in.</param>
-internal sealed record ClientView(CallView[] Calls, int[] BusyConsumers, int Timers, Situations Situations)
-{
-    /// <summary>Returns the member of an open call.</summary>
-    public MemberRole MemberOf(int call)
-    {
-        foreach (var open in Calls)
-        {
-            if (open.Index == call)
-            {
-                return open.Member;
-            }
-        }
-
-        throw Invariant.Unreachable("The call is not open.");
-    }
-}
+internal sealed record ClientView(CallView[] Calls, int[] BusyConsumers, int Timers, Situations Situations);
 
 /// <summary>The real <see cref="VigilClient"/> and its consumers. After each input, it runs until it is idle.</summary>
 internal sealed class ClientActor : Actor<ClientAction, ClientOutput, ClientView>, IWatchObserver
@@ -38,7 +23,7 @@ internal sealed class ClientActor : Actor<ClientAction, ClientOutput, ClientView
     private readonly ClientCalls _calls;
     private readonly VigilClient _client;
     private readonly StepContext _context = new();
-    private readonly TimelessClock _clock = new();
+    private readonly StateClock _clock = new();
     private readonly MemoryCursorStore? _cursors;
     private readonly Consumer?[] _consumers;
 
@@ -49,19 +34,24 @@ internal sealed class ClientActor : Actor<ClientAction, ClientOutput, ClientView
         _consumers = new Consumer?[scope.Consumers.Length];
         _cursors = scope.Crashes > 0 ? new MemoryCursorStore() : null;
         _calls = new ClientCalls(
-            onSent: (call, request) => Outputs?.Add(new(ClientOutputKind.Sent, call, _messages.NumberOf(request))),
-            onClosed: (call, member) => Outputs?.Add(new(ClientOutputKind.Closed, call, (int)member)));
+            onSent: (call, request) =>
+                Outputs?.Add(new(ClientOutputKind.Sent, call.Index, _messages.NumberOf(request), call.Member)),
+            onClosed: call => Outputs?.Add(new(ClientOutputKind.Closed, call.Index, Member: call.Member)));
         var options = new VigilClientOptions
         {
             RequestTimeout = Timeout.InfiniteTimeSpan,
             MergeWatches = scope.MergeWatches,
             SharedEventsMax = 1,
 
+            // The client counts failures only while its pauses grow.
+            BackoffMin = TimeSpan.FromSeconds(1),
+            BackoffMax = TimeSpan.FromSeconds(1),
+
             // The periodic check of a stream would keep the system from coming to rest.
             WatchCheckInterval = Timeout.InfiniteTimeSpan,
         };
         var endpoints = Array.ConvertAll(scope.Endpoints, _calls.ConnectTo);
-        _client = new VigilClient(endpoints, options, _clock, TimelessClock.NoJitter, _context);
+        _client = new VigilClient(endpoints, options, _clock, StateClock.NoJitter, _context);
     }
 
     /// <inheritdoc/>
@@ -154,8 +144,9 @@ internal sealed class ClientActor : Actor<ClientAction, ClientOutput, ClientView
         }
         catch (WatchCompactedException error)
         {
-            var kind = error is StoreResetException ? ClientOutputKind.WasReset : ClientOutputKind.Compacted;
-            Outputs?.Add(new(kind, consumer.Index, (int)error.CompactRevision));
+            Outputs?.Add(error is StoreResetException
+                ? new(ClientOutputKind.WasReset, consumer.Index)
+                : new(ClientOutputKind.Compacted, consumer.Index, _messages.NumberOf(error.Response)));
             await EndAsync(consumer);
         }
         catch (OperationCanceledException) when (consumer.Cancellation is { IsCancellationRequested: true })

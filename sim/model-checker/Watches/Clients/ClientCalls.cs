@@ -12,11 +12,11 @@ namespace Vigil.Sim.ModelChecker;
 internal readonly record struct CallView(int Index, MemberRole Member, bool IsReading);
 
 /// <summary>The transport of the client. Requests become outputs, and responses and breaks are inputs.</summary>
-/// <param name="onSent">Receives the number of a call, and a request.</param>
-/// <param name="onClosed">Receives the number of a call that has ended, and its member.</param>
-internal sealed class ClientCalls(Action<int, IMessage> onSent, Action<int, MemberRole> onClosed)
+/// <param name="onSent">Receives a call, and its request.</param>
+/// <param name="onClosed">Receives a call that has ended.</param>
+internal sealed class ClientCalls(Action<CallView, IMessage> onSent, Action<CallView> onClosed)
 {
-    private readonly Call?[] _open = new Call?[ClientState.MaxCalls];
+    private readonly Call?[] _open = new Call?[ClientSpace.MaxCalls];
 
     /// <summary>Lists the open calls.</summary>
     public CallView[] List() => [.. _open.OfType<Call>().Select(static call => call.View)];
@@ -42,12 +42,12 @@ internal sealed class ClientCalls(Action<int, IMessage> onSent, Action<int, Memb
         return call;
     }
 
-    private void Send(int call, IMessage request) => onSent(call, request);
+    private void Send(CallView call, IMessage request) => onSent(call, request);
 
-    private void Remove(int call, MemberRole member)
+    private void Remove(CallView call)
     {
-        _open[call] = null;
-        onClosed(call, member);
+        _open[call.Index] = null;
+        onClosed(call);
     }
 
     private sealed class Call(ClientCalls owner, int index, MemberRole member)
@@ -81,7 +81,7 @@ internal sealed class ClientCalls(Action<int, IMessage> onSent, Action<int, Memb
                 return Task.FromException(CreateReset());
             }
 
-            owner.Send(index, message);
+            owner.Send(View, message);
             return Task.CompletedTask;
         }
 
@@ -98,7 +98,7 @@ internal sealed class ClientCalls(Action<int, IMessage> onSent, Action<int, Memb
             {
                 _cancellation.Unregister();
                 _cancellation = default;
-                owner.Remove(index, member);
+                owner.Remove(View);
                 Responses.Fail(CreateReset());
             }
         }

@@ -6,18 +6,19 @@ internal enum ClientOutputKind : byte
     /// <summary>The client sends a request on the target call. The argument is the message.</summary>
     Sent,
 
-    /// <summary>The target call ends. The argument is the <see cref="MemberRole"/> of its member.</summary>
+    /// <summary>The target call ends.</summary>
     Closed,
 
     /// <summary>The target consumer gets a response or a snapshot. The argument is the message.</summary>
     Received,
 
-    /// <summary>The target consumer gets the compaction error. The argument is the compacted revision.</summary>
+    /// <summary>The target consumer gets the compaction error. The argument is the server's message.</summary>
     Compacted,
 
     /// <summary>The target consumer gets the error that the store was reset.</summary>
     WasReset,
 }
 
-/// <summary>An effect of the client on a call or a consumer.</summary>
-internal readonly record struct ClientOutput(ClientOutputKind Kind, int Target, int Argument);
+/// <summary>An effect of the client on a call or a consumer. Only a call has a member.</summary>
+internal readonly record struct ClientOutput(
+    ClientOutputKind Kind, int Target, int Argument = 0, MemberRole Member = MemberRole.Leader);

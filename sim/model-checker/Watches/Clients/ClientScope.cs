@@ -6,6 +6,9 @@ namespace Vigil.Sim.ModelChecker;
 /// <inheritdoc cref="WatchScope"/>
 internal sealed record ClientScope(string Name, Situations Required) : WatchScope(Name, Required)
 {
+    /// <summary>The value of <see cref="Breaks"/> with which calls can break again and again.</summary>
+    public const int AnyNumber = int.MaxValue;
+
     /// <summary>The watch of each consumer; one or two. The consumers start in this order.</summary>
     public Model.WatchRequest[] Consumers { get; init; } = [WatchShapes.BothKeys];
 
@@ -18,7 +21,7 @@ internal sealed record ClientScope(string Name, Situations Required) : WatchScop
     /// <summary>The number of times that a consumer crashes, and restarts from its saved position.</summary>
     public int Crashes { get; init; }
 
-    /// <summary>The number of times that the only member starts again, with any revision that it has had.</summary>
+    /// <summary>The number of times that the members start again, with any revision that the leader has had.</summary>
     public int Resets { get; init; }
 
     /// <inheritdoc cref="Client.VigilClientOptions.MergeWatches"/>
@@ -30,6 +33,9 @@ internal sealed record ClientScope(string Name, Situations Required) : WatchScop
     /// <summary>The number of bytes after which the sender flushes. By default, it flushes every response.</summary>
     public int FlushBytes { get; init; } = 1;
 
+    /// <summary>Whether the state hash includes the <see cref="DeadValues"/>.</summary>
+    public bool HashesDeadValues { get; init; }
+
     /// <summary>Whether a second member applies the leader's writes.</summary>
     public bool HasFollower => Endpoints.Length > 1;
 
@@ -40,7 +46,8 @@ internal sealed record ClientScope(string Name, Situations Required) : WatchScop
     protected override string[] DescribeOwnBounds() =>
     [
         Count(Endpoints.Length, "member"), Count(Consumers.Length, MergeWatches ? "merged watch" : "watch"),
-        Count(Breaks, "broken call"), Count(Crashes, "consumer crash"),
+        Breaks == AnyNumber ? "any number of broken calls" : Count(Breaks, "broken call"),
+        Count(Crashes, "consumer crash"),
         Resets == 0 ? "" : Count(Resets, "reset") + Kinds(Enum.GetValues<ResetKind>().Length),
     ];
 }

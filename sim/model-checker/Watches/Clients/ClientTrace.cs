@@ -1,4 +1,3 @@
-using Vigil.Model;
 using Vigil.Sim.Engine;
 using Vigil.Sim.Harness;
 using static Vigil.Sim.ModelChecker.ClientActionKind;
@@ -8,9 +7,6 @@ namespace Vigil.Sim.ModelChecker;
 /// <summary>Describes the actions of a client and its members in a trace.</summary>
 internal sealed class ClientTrace(StateTrace trace, ClientScope scope, MessageTable messages, ConsumerOracle oracle)
 {
-    /// <inheritdoc cref="StateTrace.Observe"/>
-    public void Observe(object fact) => trace.Observe(fact);
-
     /// <summary>Adds an input of a member that has a history before the input.</summary>
     public void AddMemberInput(MemberRole member, ClientAction input, ModelHistory history)
     {
@@ -28,8 +24,8 @@ internal sealed class ClientTrace(StateTrace trace, ClientScope scope, MessageTa
         trace.Send(ResponsesOf(call));
     }
 
-    /// <summary>Adds an input of the client or a consumer. The oracle has already recorded it in the state.</summary>
-    public void AddClientInput(ClientAction input, in ClientState state)
+    /// <summary>Adds an input of the client or a consumer. The oracle has already recorded it in the ledger.</summary>
+    public void AddClientInput(ClientAction input, Ledger ledger)
     {
         var who = input.Kind is Deliver or Break or FireTimer ? "client" : $"consumer {input.Target}";
         trace.Add(who, DescribeClientInput(input));
@@ -40,47 +36,44 @@ internal sealed class ClientTrace(StateTrace trace, ClientScope scope, MessageTa
 
         if (input.Kind is Cancel or Crash)
         {
-            Observe(new WatchFact.Stopped(input.Target, input.Kind == Crash ? "crashes" : "cancels"));
+            trace.Observe(new WatchFact.Stopped(input.Target, input.Kind == Crash ? "crashes" : "cancels"));
         }
 
         if (input.Kind is Watch or Crash)
         {
-            var request = scope.Consumers[input.Target] with { StartRevision = state.Consumers[input.Target].Next };
-            Observe(new WatchFact.Started(input.Target, who, request));
+            var request = scope.Consumers[input.Target] with { StartRevision = ledger[input.Target].Next };
+            trace.Observe(new WatchFact.Started(input.Target, who, request));
         }
     }
 
-    /// <summary>Adds an output of the client.</summary>
-    public void AddClientOutput(ClientOutput output)
+    /// <summary>Adds an output of the client, if it concerns a call.</summary>
+    public void AddTransfer(ClientOutput output)
     {
-        var (kind, target, argument) = output;
-        switch (kind)
+        var call = output.Target;
+        if (output.Kind == ClientOutputKind.Sent)
         {
-            case ClientOutputKind.Sent:
-                trace.Add("client", $"sends {OnCall(argument, target)}");
-                trace.Send(RequestsOf(target));
-                break;
-            case ClientOutputKind.Closed:
-                trace.Add("client", $"closes call {target}");
-                trace.Drop(RequestsOf(target));
-                trace.Drop(ResponsesOf(target));
-                break;
-            case ClientOutputKind.WasReset:
-                Add("the error that the store was reset", new WatchResponse.Canceled(0, "the store was reset"));
-                break;
-            case ClientOutputKind.Compacted:
-                Add($"the compaction error for revision {argument}", oracle.ResponseOf(output));
-                break;
-            default:
-                Add(Describe(argument), oracle.ResponseOf(output));
-                break;
+            trace.Add("client", $"sends {OnCall(output.Argument, call)}");
+            trace.Send(RequestsOf(call));
         }
+        else if (output.Kind == ClientOutputKind.Closed)
+        {
+            trace.Add("client", $"closes call {call}");
+            trace.Drop(RequestsOf(call));
+            trace.Drop(ResponsesOf(call));
+        }
+    }
 
-        void Add(string text, WatchResponse response)
+    /// <summary>Adds what a consumer gets.</summary>
+    public void AddDelivery(ClientOutput output)
+    {
+        var response = oracle.ResponseOf(output);
+        trace.Add($"consumer {output.Target}", output.Kind switch
         {
-            trace.Add($"consumer {target}", $"gets {text}");
-            Observe(new WatchFact.Delivered(response with { WatchId = target }));
-        }
+            ClientOutputKind.WasReset => "gets the error that the store was reset",
+            ClientOutputKind.Compacted => $"gets the compaction error for revision {response.Revision}",
+            _ => $"gets {Describe(output.Argument)}",
+        });
+        trace.Observe(new WatchFact.Delivered(response with { WatchId = output.Target }));
     }
 
     private static string RequestsOf(int call) => $"requests {call}";

@@ -5,6 +5,14 @@ using static Vigil.Sim.Harness.Violations;
 
 namespace Vigil.Sim.ModelChecker;
 
+/// <summary>A response or an error that a consumer gets.</summary>
+/// <param name="Output">The response or the error.</param>
+/// <param name="Consumer">The consumer before it.</param>
+/// <param name="Run">The run of the members that has sent it.</param>
+/// <param name="Position">The consumer's position after the resets before that run.</param>
+internal readonly record struct Delivery(
+    ClientOutput Output, ConsumerState Consumer, int Run, PositionChecker Position);
+
 /// <summary>Checks everything that a consumer receives against the reference model.</summary>
 internal sealed class ConsumerOracle(ClientScope scope, MessageTable messages)
 {
@@ -17,110 +25,78 @@ internal sealed class ConsumerOracle(ClientScope scope, MessageTable messages)
     private readonly WatchChecker[] _checkers = Array.ConvertAll(
         scope.Consumers, shape => new WatchChecker(shape with { StartRevision = 1, Resync = scope.Resync }));
 
-    /// <summary>Records an action of a consumer.</summary>
-    public void OnAction(ref ConsumerState consumer, ClientAction action, MemberView leader)
+    /// <summary>Returns the state of a consumer after its action.</summary>
+    public ConsumerState OnAction(ConsumerState consumer, ClientAction action) => action.Kind switch
     {
-        switch (action.Kind)
-        {
-            case ClientActionKind.Watch:
-                consumer = new ConsumerState { IsWatching = true, Next = (byte)action.Argument };
-                Save(ref consumer);
-                break;
-            case ClientActionKind.Pull:
-                Save(ref consumer);
-                break;
-            case ClientActionKind.RequestProgress:
-                // A watch that waits for a future revision gets no response.
-                consumer.IsOwedProgress |= consumer.Next <= leader.History.Revision + 1;
-                break;
-            case ClientActionKind.Crash:
-                consumer = consumer with { Next = consumer.Saved, Run = consumer.SavedRun, IsOwedProgress = false };
-                break;
-            case ClientActionKind.Cancel:
-                consumer = default;
-                break;
-            default:
-                throw new ArgumentOutOfRangeException(nameof(action));
-        }
-    }
+        ClientActionKind.Watch => Save(new ConsumerState(IsWatching: true, Next: (byte)action.Argument)),
+        ClientActionKind.Pull => Save(consumer),
+        ClientActionKind.RequestProgress => action.Argument == 1 ? consumer with { IsOwedProgress = true } : consumer,
+        ClientActionKind.Crash =>
+            consumer with { Next = consumer.Saved, Run = consumer.SavedRun, IsOwedProgress = false },
+        ClientActionKind.Cancel => default,
+        _ => throw new ArgumentOutOfRangeException(nameof(action)),
+    };
 
-    /// <summary>Checks a response or an error, and returns the situation that it shows.</summary>
-    public Situations Check(ref ConsumerState consumer, ClientOutput output, MemberView leader)
-    {
-        Require(consumer.IsWatching, Law.InTime, "A watch delivers a response after it has ended.");
-        Require(output.Kind != ClientOutputKind.WasReset, Law.Resumable, "A watch reports a false reset.");
-        var response = ResponseOf(output);
-        if (response is WatchResponse.Created)
-        {
-            OnCreated(ref consumer, response.Revision);
-            return Situations.None;
-        }
-
-        var needsCreation = response is WatchResponse.Events or WatchResponse.Progress;
-        Require(consumer.Next > 0 || !needsCreation, Law.AnsweredInOrder, "A watch responds before its creation.");
-        consumer.Next = (byte)CheckNext(CheckerOf(consumer, output.Target), response, leader).Next;
-        switch (response)
-        {
-            case WatchResponse.Compacted:
-                Require(!scope.Resync, Law.StateRebuilt, "A watch with Resync fails instead of delivering a snapshot.");
-                consumer = default;
-                return Situations.CompactionError;
-            case WatchResponse.Progress:
-                consumer.IsOwedProgress = false;
-                return response.WatchId == WatchResponse.NoWatchId ? Situations.Progress : Situations.Notification;
-            default:
-                return response is WatchResponse.Snapshot ? Situations.Resync : Situations.Events;
-        }
-    }
-
-    /// <summary>Finds the run of the member that has sent a response; null for an error.</summary>
-    public int? FindRun(ClientOutput output) => output.Kind != ClientOutputKind.Received
+    /// <summary>Finds the run of the members that has sent an output; null for the error of a reset.</summary>
+    public int? FindRun(ClientOutput output) => output.Kind == ClientOutputKind.WasReset
         ? null
         : MemberActor.RunOf(messages[output.Argument] is Api.RangeResponse range
             ? range.Header
             : ((Api.WatchResponse)messages[output.Argument]).Header);
 
-    /// <summary>Checks the first output that a consumer gets from a later run of the member.</summary>
-    /// <param name="consumer">The consumer.</param>
-    /// <param name="output">The response or the error.</param>
-    /// <param name="member">The member in that run.</param>
-    /// <param name="run">The number of the run.</param>
-    /// <param name="isLost">Whether the run lacks a revision that the consumer has passed.</param>
-    public Situations CheckAfterReset(
-        ref ConsumerState consumer, ClientOutput output, MemberView member, int run, bool isLost)
+    /// <summary>Checks a delivery, and returns the consumer after it and the situations that it shows.</summary>
+    /// <param name="delivery">The delivery.</param>
+    /// <param name="store">The leader in the run that has sent it.</param>
+    public (ConsumerState Consumer, Situations Situations) Check(Delivery delivery, ModelTimeline store)
     {
-        var snapshot = output.Kind == ClientOutputKind.WasReset ? null : ResponseOf(output) as WatchResponse.Snapshot;
-        if (snapshot is null && output.Kind != ClientOutputKind.WasReset)
+        var (output, consumer, run, position) = delivery;
+        var (response, isReset) = (ResponseOf(output), output.Kind == ClientOutputKind.WasReset);
+        Require(consumer.IsWatching, Law.InTime, "A watch delivers a response after it has ended.");
+        var (checker, isFirstOfRun) = (CheckerOf(consumer, output.Target), run != consumer.Run);
+        consumer.Run = (byte)run;
+        if (isReset || (isFirstOfRun && response is WatchResponse.Snapshot && position.MayStartAgain))
         {
-            Require(!isLost, Law.Reliable, "A watch continues in a history that lacks its position.");
-            var kept = consumer.Next > 0 ? Situations.KeptHistory : Situations.None;
-            consumer.Run = (byte)run;
-            return kept | Check(ref consumer, output, member);
+            position.CheckStartsAgain();
+            Require(scope.Resync != isReset, Law.StateRebuilt, "A watch disregards its option Resync.");
+            var next = response is WatchResponse.Snapshot snapshot ? checker.From(1).Replace(snapshot, store).Next : 0;
+            return (isReset ? default : consumer with { Next = (byte)next }, Situations.LostHistory);
         }
 
-        // An empty store has no epoch, so only its cluster ID is known.
-        Require(isLost || consumer.Next == 2, Law.Resumable, "A watch starts again, but nothing was lost.");
-        Require(scope.Resync == (snapshot is not null), Law.StateRebuilt, "A watch disregards its option Resync.");
-        if (snapshot is not null)
+        position.CheckContinues();
+        var met = isFirstOfRun && consumer.Next > 0 ? Situations.KeptHistory : Situations.None;
+        if (response is WatchResponse.Created)
         {
-            var pairs = member.Store.PairsAt(scope.Consumers[output.Target].Range, snapshot.Revision);
-            Require(pairs.SequenceEqual(snapshot.Pairs), Law.StateRebuilt, "A snapshot has other keys than the store.");
+            Require(consumer.Next == 0 || scope.Crashes > 0, Law.AnsweredInOrder, "A watch is created twice.");
+            return (consumer.Next > 0 ? consumer : Save(consumer with { Next = (byte)(response.Revision + 1) }), met);
         }
 
-        consumer = snapshot is null ? default : consumer with { Next = (byte)(snapshot.Revision + 1), Run = (byte)run };
-        return Situations.LostHistory;
+        var needsCreation = response is WatchResponse.Events or WatchResponse.Progress;
+        Require(consumer.Next > 0 || !needsCreation, Law.AnsweredInOrder, "A watch responds before its creation.");
+        consumer.Next = (byte)CheckNext(checker, response, store).Next;
+        switch (response)
+        {
+            case WatchResponse.Compacted:
+                Require(!scope.Resync, Law.StateRebuilt, "A watch with Resync fails instead of delivering a snapshot.");
+                return (default, met | Situations.CompactionError);
+            case WatchResponse.Progress:
+                met |= response.WatchId == WatchResponse.NoWatchId ? Situations.Progress : Situations.Notification;
+                return (consumer with { IsOwedProgress = false }, met);
+            default:
+                return (consumer, met | (response is WatchResponse.Snapshot ? Situations.Resync : Situations.Events));
+        }
     }
 
     /// <summary>Checks that a consumer has received everything.</summary>
-    public void CheckAtRest(ConsumerState consumer, int index, MemberView leader)
+    public void CheckAtRest(int index, ConsumerState consumer, PositionChecker position, ModelTimeline store)
     {
         if (!consumer.IsWatching)
         {
             return;
         }
 
+        position.CheckContinues();
         Require(consumer.Next > 0, Law.Convergence, "A watch is never created.");
-        CheckerOf(consumer, index).Idle(leader.Store);
+        CheckerOf(consumer, index).Idle(store);
         if (consumer.IsOwedProgress)
         {
             throw Violated(
@@ -128,17 +104,17 @@ internal sealed class ConsumerOracle(ClientScope scope, MessageTable messages)
         }
     }
 
-    /// <summary>Converts a response or the compaction error to the model's type.</summary>
-    public WatchResponse ResponseOf(ClientOutput output) => output.Kind == ClientOutputKind.Compacted
-        ? new WatchResponse.Compacted(output.Argument)
+    /// <summary>Converts a response or an error to the model's type.</summary>
+    public WatchResponse ResponseOf(ClientOutput output) => output.Kind == ClientOutputKind.WasReset
+        ? new WatchResponse.Canceled(Revision: 0, "the store was reset")
         : _responses[output.Argument];
 
     /// <remarks>The state lacks the start revision, so a passed event isn't known to have been delivered.</remarks>
-    private static WatchChecker CheckNext(WatchChecker checker, WatchResponse response, MemberView leader)
+    private static WatchChecker CheckNext(WatchChecker checker, WatchResponse response, ModelTimeline store)
     {
         try
         {
-            return checker.Check(response, leader.Store);
+            return checker.Check(response, store);
         }
         catch (WatchViolationException repeated) when (repeated is { Rule: WatchRule.Unique, Unexpected: { } change })
         {
@@ -146,19 +122,9 @@ internal sealed class ConsumerOracle(ClientScope scope, MessageTable messages)
         }
     }
 
-    private void OnCreated(ref ConsumerState consumer, long revision)
-    {
-        Require(consumer.Next == 0 || scope.Crashes > 0, Law.AnsweredInOrder, "A watch is created twice.");
-        if (consumer.Next == 0)
-        {
-            consumer.Next = (byte)(revision + 1);
-            Save(ref consumer);
-        }
-    }
-
     /// <summary>Without crashes, a saved position would only make equal states differ.</summary>
-    private void Save(ref ConsumerState consumer) =>
-        (consumer.Saved, consumer.SavedRun) = scope.Crashes > 0 ? (consumer.Next, consumer.Run) : default;
+    private ConsumerState Save(ConsumerState consumer) =>
+        scope.Crashes > 0 ? consumer with { Saved = consumer.Next, SavedRun = consumer.Run } : consumer;
 
     private WatchChecker CheckerOf(ConsumerState consumer, int index) => _checkers[index] with { Next = consumer.Next };
 }

@@ -1,3 +1,4 @@
+using System.Collections.Specialized;
 using Vigil.Api;
 using Vigil.Replica;
 using Vigil.Seams;
@@ -10,28 +11,28 @@ namespace Vigil.Sim.ModelChecker;
 
 /// <summary>What the rest of the system can see of a member.</summary>
 /// <param name="Store">The writes and the compactions that the member has applied.</param>
-/// <param name="Sessions">The watch session of each call; null if the call has no session on this member.</param>
-internal sealed record MemberView(ModelTimeline Store, (bool CanSend, bool CanTick)?[] Sessions)
-{
-    public ModelHistory History => Store.History;
-
-    public int Compacted => Store.Compacted;
-}
+/// <param name="Compactions">The number of compactions, including those that a reset has undone.</param>
+/// <param name="Serving">A bit for each call that has a watch session on this member.</param>
+/// <param name="Sending">A bit for each session whose sender can run.</param>
+/// <param name="Ticking">A bit for each session that has a timer for progress notifications.</param>
+internal sealed record MemberView(
+    ModelTimeline Store, int Compactions, BitVector32 Serving, BitVector32 Sending, BitVector32 Ticking);
 
 /// <summary>A real in-memory member with its watch and KV services. An output is the number of a response.</summary>
 internal sealed class MemberActor : Actor<ClientAction, int, MemberView>
 {
     /// <summary>More revisions than one run can write.</summary>
-    private const int RevisionsPerRun = 8;
+    public const int RevisionsPerRun = 8;
 
     private static readonly ServerLimits Limits = new() { MaxFragmentBytes = 1 };
 
     private readonly ClientScope _scope;
     private readonly MessageTable _messages;
     private readonly ReachedSituations _reached;
-    private readonly Session?[] _sessions = new Session?[ClientState.MaxCalls];
+    private readonly Session?[] _sessions = new Session?[ClientSpace.MaxCalls];
     private ModeledStore _store;
     private LocalMember _member;
+    private int _compactions;
 
     /// <summary>Creates a member with an empty store. Its background work is not started.</summary>
     public MemberActor(ClientScope scope, ModelHistory empty, MessageTable messages, ReachedSituations reached)
@@ -55,6 +56,7 @@ internal sealed class MemberActor : Actor<ClientAction, int, MemberView>
                 break;
             case ClientActionKind.Compact:
                 _store.Compact(input.Argument);
+                _compactions++;
                 break;
             case ClientActionKind.Reset:
                 Reset((ResetKind)input.Target, input.Argument);
@@ -79,14 +81,21 @@ internal sealed class MemberActor : Actor<ClientAction, int, MemberView>
             throw Violated(Law.NoLeak, $"A member without calls has not emptied {retained}.");
         }
 
-        var sessions = Array.ConvertAll(_sessions, static session => session?.View);
-        return new MemberView(_store.Model, sessions);
+        return new MemberView(
+            _store.Model,
+            _compactions,
+            Serving: CallsWith(static _ => true),
+            Sending: CallsWith(static session => session.Context.HasWork),
+            Ticking: CallsWith(static session => session.Clock.PendingTimers > 0));
+
+        BitVector32 CallsWith(Func<Session, bool> condition) =>
+            new(_sessions.Index().Sum(call => call.Item is { } session && condition(session) ? 1 << call.Index : 0));
     }
 
     /// <summary>Assembles a member around the store, and begins an epoch.</summary>
     private LocalMember Start(ServerIdentity identity)
     {
-        var seams = new MemberSeams(new TimelessClock(), TimelessClock.NoJitter, new StepContext(), OnFault)
+        var seams = new MemberSeams(new StateClock(), StateClock.NoJitter, new StepContext(), OnFault)
         {
             EncodesResponses = true,
         };
@@ -149,8 +158,8 @@ internal sealed class MemberActor : Actor<ClientAction, int, MemberView>
     private Session OpenSession()
     {
         var call = new ServerCall(_scope.FlushBytes, Send);
-        var session = new Session(call, new StepContext(), new TimelessClock());
-        var service = new WatchService(_member, session.Clock, TimelessClock.NoJitter, CancellationToken.None);
+        var session = new Session(call, new StepContext(), new StateClock());
+        var service = new WatchService(_member, session.Clock, StateClock.NoJitter, CancellationToken.None);
         session.Context.Run(() => session.Context.Track(service.Watch(call.Requests, call, call)));
         return session;
     }
@@ -159,8 +168,5 @@ internal sealed class MemberActor : Actor<ClientAction, int, MemberView>
         Outputs?.Add(_messages.NumberOf(WatchResponse.Parser.ParseFrom(response.Span)));
 
     /// <summary>Each session has its own context and clock, so that the search can run it separately.</summary>
-    private sealed record Session(ServerCall Call, StepContext Context, TimelessClock Clock)
-    {
-        public (bool CanSend, bool CanTick) View => (Context.HasWork, Clock.PendingTimers > 0);
-    }
+    private sealed record Session(ServerCall Call, StepContext Context, StateClock Clock);
 }

@@ -35,6 +35,7 @@ internal sealed class StreamSearch(StreamScope scope)
             {
                 Invariants = [static system => system.CheckReadsAndClose()],
                 LeftOut = Guarantee.LeftOutOfStateSearch,
+                IsBuiltIn = true,
                 Rules = IgnoredFields.Rules,
                 Describe = Violations.Of,
                 NeverRests = Violations.NeverRests,

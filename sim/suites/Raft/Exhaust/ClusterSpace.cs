@@ -34,7 +34,7 @@ internal sealed class ClusterSpace(SmallScope scope) : ScopeSpace<ClusterState, 
     public override StateViolation Endless => base.Endless with { Guarantee = RaftLaw.Convergence.Guarantee };
 
     /// <inheritdoc/>
-    public override StateViolation CheckCycle(in ClusterState state) => Endless with { Message = Cycle };
+    public override StateViolation Livelock => Endless with { Message = Cycle };
 
     /// <inheritdoc/>
     public override ulong Hash(in ClusterState state)

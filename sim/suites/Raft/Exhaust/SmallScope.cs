@@ -36,6 +36,9 @@ internal sealed record SmallScope(string Name, string Bounds, IReadOnlyList<Smal
     /// <summary>Whether each machine has a store that clients write to and watch.</summary>
     public bool HasStores { get; init; }
 
+    /// <summary>Whether a search is expected to stop at the default limit of states.</summary>
+    public bool IsTooLarge { get; init; }
+
     /// <summary>All nodes.</summary>
     public int Nodes => Founders + Spares;
 

@@ -77,6 +77,7 @@ internal static class SmallScopes
         {
             Spares = 1,
             Mutants = ["CountLearners"],
+            IsTooLarge = true,
         },
         new(
             "raft-reads",
@@ -156,6 +157,7 @@ internal static class SmallScopes
         {
             MaxMessageBytes = 1,
             Mutants = ["CommitOldTerm"],
+            IsTooLarge = true,
         },
         new(
             "raft-store",
