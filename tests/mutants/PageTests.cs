@@ -48,6 +48,21 @@ public sealed class PageTests
     }
 
     [Fact]
+    public void A_state_that_lags_behind_its_step_is_noticed()
+    {
+        var explained = Explained.Of(Explained.Stored("ApplyTwice"));
+        var late = explained.Nodes.Changes.Select(change => change with { Moment = change.Moment + 1 });
+        var lateWrites = explained.Store.Revisions.Select(write => write with { Moment = int.MaxValue });
+        var (nodes, store) = (new NodePanels([.. late]), explained.Store with { Revisions = [.. lateWrites] });
+
+        StateBesideSteps.Check(explained.Data);
+        Assert.All<IPanels[]>(
+            [[nodes, explained.Store], [explained.Nodes, store]],
+            panels => Assert.NotNull(
+                Record.Exception(() => StateBesideSteps.Check(explained.Data with { Panels = panels }))));
+    }
+
+    [Fact]
     public void The_page_of_a_restore_has_the_fault_the_keys_and_the_positions()
     {
         var page = Explained.WithCheckedSteps(Explained.Stored("IgnoreEpoch.Histories")).Data;
