@@ -120,7 +120,7 @@ public sealed class ScriptedFindingTests
             }
         }));
 
-    /// <summary>The remaining member crashes at many times after it has begun to remove the other.</summary>
+    /// <summary>The remaining member crashes at many times after it has begun to remove its follower.</summary>
     [Theory]
     [InlineData("RemovalForgottenByLastVoter")]
     [InlineData("RemovalAnnouncedBeforeSync")]
@@ -129,10 +129,11 @@ public sealed class ScriptedFindingTests
         Enumerable.Range(1, 20).All(seed =>
         {
             var world = new WorldOptions { Members = 2, MemberSyncsMs = [100, 0], ThinksMs = 300 };
+            var move = new FaultStep(FaultKind.LeaderMove, FaultStep.Server, After: 0, LastsMs: 0) { WaitsMs = 5_000 };
             var removal = new FaultStep(FaultKind.MemberReturn, FaultStep.Server, After: 0, LastsMs: 500)
             {
                 Member = 1,
-                WaitsMs = 8_000,
+                WaitsMs = 3_000,
                 Overlaps = true,
             };
             var crash = new FaultStep(FaultKind.Restart, FaultStep.Server, After: 0, LastsMs: 1_000)
@@ -140,7 +141,7 @@ public sealed class ScriptedFindingTests
                 WaitsMs = 25 * seed,
             };
             var client = new ClientScript([new PutStep(0, PrevKv: false), new SleepStep(12_000)]);
-            var workload = new Workload(world, [client], [removal, crash]);
+            var workload = new Workload(world, [client], [move, removal, crash]);
             return Execution.Run(workload, new ChoiceStream(new RandomWalk((ulong)seed)), default).Holds;
         }));
 
