@@ -21,19 +21,23 @@ internal static partial class CommandReference
     private const string UsageLabel = "Usage: ";
     private const string ExamplesLabel = "Examples:";
 
+    /// <summary>The commands whose few options only their help lists.</summary>
+    private static readonly string[] Brief =
+        ["shrink", "sweep", "merge", "audit replay", "audit shrink", "audit diff", "audit check"];
+
     /// <summary>Generates the page.</summary>
     public static string Generate()
     {
         var root = SimCommand.Create();
         var commands = ListCommands(root).ToLookup(command => SimCommand.MaintainerCommands.Contains(command.Name));
         string[] names = [.. commands[false].Select(command => SimCommand.PathOf(command).Trim())];
-        var shared = FindSharedOptions(names.Select(name => ReadHelp(root, name)));
+        var shared = FindSharedOptions(names.Except(Brief).Select(name => ReadHelp(root, name)));
         string[] blocks =
         [
             $"<!-- Generated from the code. To update this page, run: {UpdateCommand} -->",
             $"# {Tool} reference",
-            $"In a clone of the repository, `dotnet run --project sim --` is equivalent to `{Tool}`. For the usage of "
-                + "a\ncommand and more examples, run it with `--help`.",
+            $"In a clone of the repository, `dotnet run --project sim --` is equivalent to `{Tool}`. For more "
+                + "examples,\nand for options that this page omits, run a command with `--help`.",
             .. names.SelectMany(name => DescribeCommand(name, ReadHelp(root, name), shared)),
             "## Shared options",
             FormatTable("Option", shared),
@@ -91,7 +95,7 @@ internal static partial class CommandReference
             : Escape(string.Join('\n', lines)));
 
         // Subcommands have their own sections.
-        var tables = paragraphs[true].Where(lines => lines[0] != "Commands:")
+        var tables = paragraphs[true].Where(lines => lines[0] != "Commands:" && !Brief.Contains(name))
             .GroupBy(lines => Condition().IsMatch(lines[0]) ? lines[0].TrimEnd(':') : "Argument or option")
             .Select(group => FormatRows(group.Key, [.. group.SelectMany(lines => lines[1..])], shared));
         return [$"## {name}", .. text, .. tables];
