@@ -1,5 +1,3 @@
-using Vigil.Seams;
-
 namespace Vigil.Core;
 
 /// <summary>
