@@ -22,6 +22,7 @@ internal static class SlowFollowerScenario
         var keptValues = (int)small.Plan.CatchUpBytes / ValueBytes;
         await small.FillAsync("k", keptValues * cluster.Draw.OneOf("lag in eighths", [5, 7]) / 8);
         using var forwarded = atFollower.PutAsync(new() { Key = Bytes("forwarded") });
+        var due = cluster.Now + (4 * cluster.Options.TickInterval);
         foreach (var _ in world.Repeat("put at leader", 8))
         {
             await world.Delay(cluster.Options.TickInterval / 2);
@@ -29,6 +30,8 @@ internal static class SlowFollowerScenario
             await small.RequireServedAsync("a put at the leader", () => atLeader.PutAsync(put).ResponseAsync);
         }
 
+        // Shrinking can skip the puts, but must not shorten the time that the forwarded put gets.
+        await (cluster.Now < due ? world.Delay(due - cluster.Now) : Task.CompletedTask);
         cluster.Require(forwarded.ResponseAsync.IsCompleted, Law.Served, "a forwarded put has no result yet");
         await cluster.CallsTo(follower).RefuseAsync(_ => forwarded, EtcdErrors.RequestTooManyRequests);
 
