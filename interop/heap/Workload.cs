@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using Vigil.Core;
 using Vigil.Embedded;
@@ -12,7 +13,7 @@ internal abstract class Workload(HeapCase test, VigilStore store, TextWriter log
     private const int BatchBytes = 200_000;
 
     private readonly CancellationTokenSource _ending = new();
-    private readonly List<Task> _watches = [];
+    private readonly ConcurrentBag<Task> _watches = [];
 
     protected HeapCase Test => test;
 
@@ -188,7 +189,7 @@ internal abstract class Workload(HeapCase test, VigilStore store, TextWriter log
                 > 16 => ("lists the leases", () => store.ListLeasesAsync()),
                 > 12 => ("lists the keys of a lease", () => store.GetLeaseAsync(lease)),
                 > 10 => ("renews a lease", () => store.KeepLeaseAliveOnceAsync(lease)),
-                10 => ("defragments", () => store.DefragmentAsync()),
+                10 => ("defragments", BeginDefragmentation),
                 _ => (Describe(op), (Func<Task>)(() => SendAsync(op))),
             };
             await log.WriteLineAsync($"{callers} times: {text}");
@@ -198,6 +199,13 @@ internal abstract class Workload(HeapCase test, VigilStore store, TextWriter log
         }
 
         return "has sent requests";
+
+        // A defragmentation waits for the backups and responses that nobody reads, so the later steps run beside it.
+        Task BeginDefragmentation()
+        {
+            Keep(() => store.DefragmentAsync(Ending));
+            return Task.CompletedTask;
+        }
 
         Task SendAsync(Op op) => op switch
         {
