@@ -61,7 +61,7 @@ public sealed class SimEtcd
         var aiming = options.Faults == EtcdFaults.None ? null : world.BeginAiming(CallFault.Names);
         var servers = EtcdServers.Start(world, ChooseMembers(world, options, aiming), options.Faults);
         var etcd = new SimEtcd(world, servers, options);
-        world.HasStableSites = true;
+        world.HasStableSites = etcd._calls.FindsLivelocks = true;
         var weaknesses = servers.HasSmallBatches ? options.Weaknesses & ~Weakness.LargeBatches : options.Weaknesses;
         WeakEtcd.Start(world, weaknesses).FailsCallsOf =
             client => client != world.Test.Name && !etcd._run.IsCompleted && aiming is not { IsSampled: false };

@@ -14,11 +14,14 @@ internal sealed class TestQueue(int count, TestSeeds? seeds)
     /// <summary>The time between two lines of progress where they can't be overwritten.</summary>
     private static readonly TimeSpan BetweenLines = TimeSpan.FromSeconds(30);
 
+    /// <summary>The line of progress says how long a test has been silent, from this time on.</summary>
+    private static readonly TimeSpan SlowExecution = TimeSpan.FromSeconds(5);
+
     private static readonly bool IsTerminal =
         !Console.IsErrorRedirected && !Console.IsOutputRedirected && AnsiConsole.Profile.Capabilities.Ansi;
 
     private readonly List<TestVerdict> _verdicts = [];
-    private readonly Dictionary<string, WorkerProgress> _running = [];
+    private readonly Dictionary<string, (WorkerProgress Progress, long Since)> _running = [];
     private readonly object _gate = new();
     private long _printed = TimeProvider.System.GetTimestamp();
 
@@ -39,6 +42,8 @@ internal sealed class TestQueue(int count, TestSeeds? seeds)
         CancellationToken stop)
     {
         var queue = new TestQueue(tests.Count, seeds);
+        var second = TimeSpan.FromSeconds(1);
+        await using var ticks = TimeProvider.System.CreateTimer(_ => queue.Show(), null, second, second);
         await Parallel.ForEachAsync(
             tests.TakeWhile(_ => !stop.IsCancellationRequested),
             new ParallelOptions { MaxDegreeOfParallelism = workers },
@@ -49,6 +54,18 @@ internal sealed class TestQueue(int count, TestSeeds? seeds)
             });
         Console.Error.Write(IsTerminal ? "\r\e[K" : "");
         return [.. queue._verdicts.OrderBy(static one => one.Result.Test, StringComparer.Ordinal)];
+    }
+
+    /// <summary>Describes the progress of a test.</summary>
+    /// <param name="test">The name of the test.</param>
+    /// <param name="progress">Its last report.</param>
+    /// <param name="age">The time since that report.</param>
+    public static string Describe(string test, WorkerProgress progress, TimeSpan age)
+    {
+        var name = test.Split('(')[0].Split('.')[^1];
+        return progress.IsShrinking ? $"shrinking {name}"
+            : string.Create(CultureInfo.InvariantCulture, $"{progress.Executions:n0} executions of {name}")
+                + (age < SlowExecution ? "" : $", and the next has run for {(int)age.TotalSeconds} s");
     }
 
     private async Task<TestVerdict> SearchAsync(
@@ -126,7 +143,20 @@ internal sealed class TestQueue(int count, TestSeeds? seeds)
     {
         lock (_gate)
         {
-            _running[test] = progress;
+            _running[test] = (progress, TimeProvider.System.GetTimestamp());
+            Show();
+        }
+    }
+
+    private void Show()
+    {
+        lock (_gate)
+        {
+            if (_running.Count == 0)
+            {
+                return;
+            }
+
             if (IsTerminal)
             {
                 var line = Describe();
@@ -141,9 +171,7 @@ internal sealed class TestQueue(int count, TestSeeds? seeds)
     }
 
     private string Describe() => string.Join("; ", _running
-        .Select(static one => string.Create(
-            CultureInfo.InvariantCulture,
-            $"{(one.Value.IsShrinking ? "shrinking" : $"{one.Value.Executions:n0} executions of")} "
-            + $"{one.Key.Split('(')[0].Split('.')[^1]}"))
+        .Select(static one =>
+            Describe(one.Key, one.Value.Progress, TimeProvider.System.GetElapsedTime(one.Value.Since)))
         .Prepend(string.Create(CultureInfo.InvariantCulture, $"{_verdicts.Count:n0} of {count:n0} tests done")));
 }

@@ -208,6 +208,20 @@ internal sealed class Scheduler(ChoiceStream choices)
         Current = null;
     }
 
+    /// <summary>Evaluates a condition at the end of a step, as code of another process.</summary>
+    internal bool EvaluateIn(SimProcess process, Func<bool> condition)
+    {
+        (var lane, Current) = (Current, process.TimerLane);
+        try
+        {
+            return condition();
+        }
+        finally
+        {
+            Current = lane;
+        }
+    }
+
     /// <summary>Called at the end of the execution: tells the chooser which enabled steps will never run.</summary>
     internal void Leave() => _enabled.ForEach(Choices.Left);
 

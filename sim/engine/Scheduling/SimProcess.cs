@@ -66,6 +66,12 @@ internal sealed class SimProcess : ISpawner, IEntropy
     /// <summary>The scheduler that runs it.</summary>
     internal Scheduler Scheduler => _scheduler;
 
+    /// <summary>The lane of its timers.</summary>
+    internal Lane TimerLane => _timers;
+
+    /// <summary>How often its timers have fired.</summary>
+    internal int TimersFired { get; set; }
+
     /// <summary>The names of the spawned tasks that have not ended.</summary>
     public IEnumerable<string> Running => _running.Values.Select(lane => lane.Name);
 

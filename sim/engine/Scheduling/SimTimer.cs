@@ -84,6 +84,7 @@ internal sealed class SimTimer(Scheduler scheduler, SimClock clock, Lane lane, T
         }
 
         _isDue = false;
+        lane.Process.TimersFired++;
         if (_period >= TimeSpan.FromMilliseconds(1))
         {
             Setting++;

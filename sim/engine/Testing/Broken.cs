@@ -25,6 +25,9 @@ internal sealed partial record Broken(string Key, string Message)
     /// <summary>The key for an execution in which nothing can happen any more.</summary>
     public const string Deadlock = "deadlock";
 
+    /// <summary>The key for a loop that retries without a pause.</summary>
+    public const string Livelock = "livelock";
+
     /// <summary>The key for an execution that took too many steps.</summary>
     public const string StepLimit = "step limit";
 

@@ -24,8 +24,9 @@ internal interface IProgramHost
     /// </summary>
     int ExitCodeOf(SimMachine machine);
 
-    /// <summary>Runs code of the test between two steps, with the test's static fields.</summary>
-    void RunAsTest(Action code);
+    /// <summary>Evaluates an invariant between two steps, with the test's clocks, static fields and files.</summary>
+    /// <returns>The result; also true if the invariant needs a lock that a stopped thread holds.</returns>
+    bool Holds(Func<bool> invariant);
 
     /// <summary>The name of the machine that has an address; null for none.</summary>
     string? NameOf(IPAddress address);

@@ -55,6 +55,9 @@ public sealed class SimWorld
 
     internal FaultTally Tally { get; } = new();
 
+    /// <summary>Finds the loops that retry without a pause.</summary>
+    internal RetryLoops Retries => field ??= new RetryLoops(_scheduler);
+
     internal SimProcess Test => _test;
 
     internal Scheduler Scheduler => _scheduler;
@@ -179,6 +182,10 @@ public sealed class SimWorld
     /// Registers an invariant that is checked after every later step. The execution fails as soon as the invariant is
     /// violated.
     /// </summary>
+    /// <remarks>
+    /// The function sees the test's virtual clock, and must not wait. If it needs a lock that a stopped thread holds,
+    /// it is evaluated again after the next step.
+    /// </remarks>
     /// <param name="law">The failure message: a sentence that says what went wrong.</param>
     /// <param name="holds">A function that returns whether the invariant holds. It must not have side effects.</param>
     public void Always(string law, Func<bool> holds) => _laws.Add((law, holds));
@@ -329,28 +336,23 @@ public sealed class SimWorld
     /// <summary>Checks all invariants.</summary>
     internal void CheckLaws()
     {
-        if (Host is { } host && _laws.Count > 0)
+        foreach (var (law, holds) in _laws)
         {
-            host.RunAsTest(CheckEachLaw);
-        }
-        else
-        {
-            CheckEachLaw();
+            try
+            {
+                if (!(Host?.Holds(holds) ?? holds()))
+                {
+                    Break(new Broken(law, law));
+                }
+            }
+            catch (Exception failure) when (failure is not (ReplayDivergedException or UncontrolledException))
+            {
+                Threw(TestExecution.Name, $"the invariant \"{law}\"", failure);
+            }
         }
     }
 
     internal void Break(Broken broken) => _onBroken(broken);
-
-    private void CheckEachLaw()
-    {
-        foreach (var (law, holds) in _laws)
-        {
-            if (!holds())
-            {
-                Break(new Broken(law, law));
-            }
-        }
-    }
 
     private static Func<MachineProcess, Task> AsAsync(Action<MachineProcess> main) => process =>
     {

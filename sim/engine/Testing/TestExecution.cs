@@ -187,7 +187,7 @@ internal sealed class TestExecution
             // Nothing awaits a timer's callback, so its exceptions surface here; they would crash a real process.
             // The exceptions by which a search abandons an execution must pass.
             var lane = _scheduler.Current;
-            World.Threw(lane?.Process.Name ?? Name, lane?.Name ?? "law", failure);
+            World.Threw(lane?.Process.Name ?? Name, lane?.Name ?? Name, failure);
         }
     }
 

@@ -9,6 +9,9 @@ namespace Vigil.Sim.Etcd;
 /// <summary>Follows the calls from client machines to the members, whichever library makes them.</summary>
 internal sealed class CallObserver
 {
+    /// <summary>Requests are compared only after this many calls of their method without a pause.</summary>
+    private const int MinRepeatsOfMethod = 20;
+
     private readonly SimWorld _world;
     private readonly EtcdServers _servers;
     private readonly List<ClientView> _clients = [];
@@ -62,6 +65,9 @@ internal sealed class CallObserver
 
     /// <summary>Called for each request, response and event.</summary>
     public Action<CallMessage>? OnMessage { get; set; }
+
+    /// <summary>Whether a client that repeats a request without a pause fails the execution.</summary>
+    public bool FindsLivelocks { get; set; }
 
     /// <summary>Adds the calls that fail without a connection to the trace, because no message shows them.</summary>
     public void TraceRefusedCalls() => _world.Network.OnRefusedCall = (call, member) =>
@@ -157,17 +163,41 @@ internal sealed class CallObserver
             {
                 request = frame;
                 Times.AddDeadline(call.Timeout);
+                CheckRepetition(client, call.Method, frame);
             }
             else if (moment == MessageMoment.BeforeResponse)
             {
                 var isAccepted = frame.Kind == FrameKind.Message || frame.Status.StatusCode == StatusCode.OK;
                 Expectations.CountResponse(call.Method, isAccepted);
+                client.LastResponse = (call.Method, frame);
             }
 
             if (request is { } sent)
             {
                 OnMessage?.Invoke(new CallMessage(client, call, moment, sent, frame));
             }
+        }
+    }
+
+    private void CheckRepetition(ClientView client, string method, Frame frame)
+    {
+        var process = client.Machine.Process;
+        if (!FindsLivelocks || _world.Retries.Count(process, method) < MinRepeatsOfMethod
+            || EtcdMessages.Decode(method, isRequest: true, frame) is not { } message
+            || message is WatchRequest { CreateRequest: null })
+        {
+            return;
+        }
+
+        var request = EtcdText.OfRequest(method, message);
+        if (_world.Retries.Count(process, request) >= RetryLoops.MaxRepeats)
+        {
+            var (answered, last) = client.LastResponse;
+            var response = answered != method ? ""
+                : EtcdMessages.Decode(method, isRequest: false, last) is { } content
+                    ? $" … {EtcdText.OfResponse(content)}"
+                : $" … {last.Status.StatusCode}: {last.Status.Detail}";
+            _world.Break(RetryLoops.Livelock(process, request + response));
         }
     }
 

@@ -1,4 +1,5 @@
 using Vigil.Model;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Etcd;
@@ -19,6 +20,9 @@ internal sealed class ClientView(SimMachine machine)
 
     /// <summary>The member of the last call; null before the first call.</summary>
     public string? LastMember { get; set; }
+
+    /// <summary>The last response that a member has sent, with the method of its call.</summary>
+    public (string? Method, Frame Frame) LastResponse { get; set; }
 
     /// <summary>The highest revision in the responses that have arrived.</summary>
     public long HighestRevision { get; set; }

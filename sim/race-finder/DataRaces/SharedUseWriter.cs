@@ -109,6 +109,12 @@ internal sealed class SharedUseWriter
         // Processes that write the same copy at once must write the same bytes, and reflection must keep its order.
         options.PdbOptions |= PdbWriterOptions.Deterministic;
         options.MetadataOptions.Flags |= MetadataFlags.PreserveRids;
+        if (changes.IsIsolated is not null)
+        {
+            // An added method would need a table of indirections, with which stack traces find no lines.
+            options.MetadataOptions.Flags &= ~(MetadataFlags.PreserveMethodRids | MetadataFlags.PreserveParamRids);
+        }
+
         module.Write(assembly, options);
         return (assembly.ToArray(), symbols.ToArray(), writer._uses);
     }

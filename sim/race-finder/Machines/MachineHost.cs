@@ -22,6 +22,7 @@ internal sealed class MachineHost : IProgramHost, IDisposable
     private readonly Dictionary<MachineState, Ambient> _suspended = [];
     private readonly Queue<SimProcess> _justKilled = [];
     private Ambient _ofTest;
+    private ProgramExceptions? _exceptions;
 
     /// <param name="scheduler">Passes the turn between threads.</param>
     /// <param name="sockets">The sockets of the execution.</param>
@@ -66,7 +67,20 @@ internal sealed class MachineHost : IProgramHost, IDisposable
     public MachineState? Current { get; private set; }
 
     /// <summary>Called in the first step.</summary>
-    public void Attach(SimWorld world) => (World, world.Host, _sockets.Network.Links) = (world, this, world.Network);
+    public void Attach(SimWorld world)
+    {
+        (World, world.Host, _sockets.Network.Links) = (world, this, world.Network);
+        _exceptions = new ProgramExceptions(world);
+    }
+
+    /// <summary>Called when controlled code throws an exception, or throws it again.</summary>
+    public void Thrown(Exception failure)
+    {
+        if (!_scheduler.IsOver && _scheduler.Scheduler.Current is { Process: var process })
+        {
+            ControlledThread.RunInside(() => _exceptions?.Thrown(process, failure));
+        }
+    }
 
     /// <summary>Called before the code of a process runs: swaps in its process-wide state.</summary>
     public void Enter(SimProcess? process)
@@ -229,18 +243,10 @@ internal sealed class MachineHost : IProgramHost, IDisposable
     });
 
     /// <inheritdoc/>
-    public void RunAsTest(Action code)
+    public bool Holds(Func<bool> invariant)
     {
-        var running = StaticFields.Current;
-        StaticFields.Enter(StaticOwner.Test);
-        try
-        {
-            code();
-        }
-        finally
-        {
-            StaticFields.Enter(running);
-        }
+        Enter(process: null);
+        return InvariantCheck.Run(() => _scheduler.Scheduler.EvaluateIn(World.Test, invariant));
     }
 
     /// <inheritdoc/>

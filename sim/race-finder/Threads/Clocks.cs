@@ -78,6 +78,11 @@ internal sealed class Clocks(Scheduler scheduler, ExecutionPlan plan)
 
     private TimeSpan Elapsed()
     {
+        if (ControlledThread.Current?.Check is not null)
+        {
+            return plan.ReadingTakesTime && _shown > Mine.Elapsed ? _shown : Mine.Elapsed;
+        }
+
         (_looks, _step) = (_step == scheduler.Steps ? _looks + 1 : 0, scheduler.Steps);
         if (_runs is not null)
         {

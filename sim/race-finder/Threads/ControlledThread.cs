@@ -34,6 +34,9 @@ internal sealed class ControlledThread(string name)
     /// <summary>True while the controller's own code runs on it, whose locks are not controlled.</summary>
     public bool IsInside { get; set; } = true;
 
+    /// <summary>The invariant that it is evaluating; null for none.</summary>
+    public InvariantCheck? Check { get; set; }
+
     /// <summary>The process in whose code it has stopped; null while it runs or has no work.</summary>
     public SimProcess? StoppedIn { get; set; }
 

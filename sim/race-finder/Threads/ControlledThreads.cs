@@ -123,6 +123,8 @@ internal sealed class ControlledThreads : IThreads
             ThreadPoolInternals.KeepPoolAsItIs();
             var threads = new ControlledThreads();
             ExceptionHandling.SetUnhandledExceptionHandler(threads.Handle);
+            AppDomain.CurrentDomain.FirstChanceException += static (_, thrown) =>
+                (ControlledThread.Current is { IsInside: false } ? Machines : null)?.Thrown(thrown.Exception);
             Scheduler.Threads = threads;
         }
     }

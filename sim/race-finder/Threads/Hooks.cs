@@ -113,6 +113,11 @@ internal sealed class Hooks(
             return Passes;
         }
 
+        if (me.Check is { } check)
+        {
+            return BeforeLock(check, monitor);
+        }
+
         if (switches.CountLock())
         {
             Do(polling =>
@@ -175,7 +180,7 @@ internal sealed class Hooks(
     /// </summary>
     public void Using(object? owner, SharedUse use)
     {
-        if (!IsControlled(out var me))
+        if (!IsControlled(out var me) || me.Check is not null)
         {
             return;
         }
@@ -442,6 +447,12 @@ internal sealed class Hooks(
     private int BeforeLock(object monitor) => Do(me =>
     {
         switches.BeforeLock(me, monitor);
+        return Passes;
+    });
+
+    private static int BeforeLock(InvariantCheck check, object monitor) => Do(_ =>
+    {
+        check.BeforeLock(monitor);
         return Passes;
     });
 

@@ -132,6 +132,11 @@ internal sealed class ThreadScheduler(
         object? next = null)
     {
         ThrowIfOver();
+        if (me.Check is not null)
+        {
+            throw new InvalidOperationException($"An invariant can't wait for {what}. Read only what is available.");
+        }
+
         Busy.Yields = 0;
         ThrowIf(me.IsInterrupted, me);
         var lane = scheduler.Current ?? throw new InvalidOperationException("A thread waited outside a step.");
@@ -197,7 +202,7 @@ internal sealed class ThreadScheduler(
     public void Yield(ControlledThread me, string what = "", Func<Lane, Footprint>? next = null)
     {
         ThrowIfOver();
-        if (scheduler.Current is { } lane)
+        if (scheduler.Current is { } lane && me.Check is null)
         {
             var isYield = next is null;
             Busy.Yields += isYield ? 1 : 0;

@@ -87,6 +87,9 @@ internal static class UserStack
             .Select(static frame => $", from {Describe(frame)}"));
     }
 
+    /// <summary>The innermost method of the test's own projects, with its line; null for none.</summary>
+    public static string? InnermostOwn() => Frames().FirstOrDefault(IsOwn) is { } frame ? Describe(frame) : null;
+
     /// <summary>Whether the current thread runs the code of a test framework, and no other but .NET's.</summary>
     public static bool IsInTestFramework() => !Frames().Any() && Array.Exists(
         new StackTrace(fNeedFileInfo: false).GetFrames(),
