@@ -42,7 +42,10 @@ internal sealed record TestSuite(string Name, Func<SimWorld, Task> Test, IReadOn
                 FormatPayload = MessageFormat.OfPayload,
             }
             : null;
-        var report = TestExecution.Run(RunTestAsync, chooser, Bounds, recorder, seed: options.Seed);
+
+        // Finding an unobserved exception takes garbage collections, which a search shares among its executions.
+        var settles = options.Seed is null && setup.Laws is [var only] && only == Law.InvariantHeld.Name;
+        var report = TestExecution.Run(RunTestAsync, chooser, Bounds, recorder, settles, options.Seed);
         if (options.ChecksDeterminism && report.Broken is null)
         {
             var again = TestExecution.Run(RunTestAsync, new ReplayChooser(report.Choices, isStrict: true), Bounds);
@@ -78,7 +81,8 @@ internal sealed record TestSuite(string Name, Func<SimWorld, Task> Test, IReadOn
     {
         var (law, message) = broken switch
         {
-            { Key: Broken.Runaway } => (Law.InvariantHeld.Name, broken.Message),
+            _ when broken.Key == Broken.Runaway || UnobservedCheck.IsUnobserved(broken.Key) =>
+                (Law.InvariantHeld.Name, broken.Message),
             { Exception: BrokenException check } => (OwnLaws[0], check.Message),
             { Exception: { } thrown } => (Law.InvariantHeld.Name, broken.Message + ExceptionText.DetailsOf(thrown)),
             { Key: Broken.Deadlock or Broken.StepLimit } => (VigilCluster.Progress, broken.Message),

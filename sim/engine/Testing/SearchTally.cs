@@ -15,7 +15,7 @@ internal sealed class SearchTally(SimulationOptions options, Func<SimWorld, Task
     private const int SettleEvery = 64;
 
     private readonly List<(TestReport Report, ulong Seed)> _open = [];
-    private readonly MarkCounts _suspects = new();
+    private readonly UnobservedCheck _unobserved = new();
     private readonly SpeciesCounts _behaviors = new();
     private SimulationResult _result = new(0, 0, 0, TimeSpan.Zero, 0, Failure: null);
     private TestReport? _broken;
@@ -132,11 +132,7 @@ internal sealed class SearchTally(SimulationOptions options, Func<SimWorld, Task
 
     private void Settle()
     {
-        if (_open.Exists(static open => open.Report.Findings.HasThrown && open.Report.Broken is null))
-        {
-            Findings.Collect();
-        }
-
+        UnobservedCheck.Prepare(_open.Select(static open => open.Report));
         var hadFailed = _broken is not null;
         foreach (var (report, seed) in _open)
         {
@@ -184,24 +180,13 @@ internal sealed class SearchTally(SimulationOptions options, Func<SimWorld, Task
             return report with { Broken = escape };
         }
 
-        // A kill leaves the same pending tasks in most executions, and each repetition takes garbage collections.
-        if (report.Findings.UnobservedException is null && !IsWorthRepeating(report.Findings.Suspects))
+        if (!_unobserved.IsSuspect(report))
         {
             return report;
         }
 
-        // The task may have become unreachable only because its process ended. Run the execution again and collect
-        // while its objects are still alive: a task that is unreachable even then could not have been awaited.
         var again = TestExecution.Run(
             test, new ReplayChooser(report.Choices, isStrict: true), TestBounds.Of(options), settles: true);
-        return again is { Divergence: null, Broken.Key: var key }
-            && key.StartsWith(Broken.Unobserved, StringComparison.Ordinal) ? again : report;
-    }
-
-    /// <summary>True the first, second, fourth and eighth time that executions have some suspects, and so on.</summary>
-    private bool IsWorthRepeating(string suspects)
-    {
-        _suspects.Add(suspects, 1);
-        return suspects.Length > 0 && long.IsPow2(_suspects[suspects]);
+        return again.Divergence is null && UnobservedCheck.IsUnobserved(again.Broken?.Key) ? again : report;
     }
 }

@@ -58,7 +58,7 @@ internal static class TestFailures
             return Describe(found, found, origin, test, execution);
         }
 
-        var settles = found.Broken?.Key.StartsWith(Broken.Unobserved, StringComparison.Ordinal) == true;
+        var settles = UnobservedCheck.IsUnobserved(found.Broken?.Key);
         var maxExecutions = Math.Min(options.ShrinkExecutionsMax, settles ? MaxSettled : MaxRepeats(found, origin));
         var small = Shrink(maxExecutions, static _ => true);
         var recovery = Recovery.Of(small, test, origin.Bounds);
@@ -95,7 +95,7 @@ internal static class TestFailures
 
         // With controlled threads, the caller continues the search with choosers that preempt threads.
         var searches = schedule.Message.Length > 0 && Scheduler.Threads is null;
-        var settles = schedule.Check.StartsWith(Broken.Unobserved, StringComparison.Ordinal);
+        var settles = UnobservedCheck.IsUnobserved(schedule.Check);
         var affordable = settles ? MaxSettled : MaxRepeats(nearest, schedule);
         var count = searches ? Math.Min(ReplayRule.MaxAttempts, affordable) : 0;
         var attempts = ReplayRule.Attempts(schedule.Choices, schedule.Order, count)

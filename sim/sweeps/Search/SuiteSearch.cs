@@ -23,6 +23,9 @@ internal sealed record SuiteSearch(Setup Setup, SearchLoop Loop)
     /// <summary>The usual value of <see cref="CheckEvery"/>.</summary>
     public const int DefaultCheckEvery = 50;
 
+    /// <summary>The number of executions that share a garbage collection, which finds unobserved exceptions.</summary>
+    private const int BatchSize = 32;
+
     /// <summary>The interval at which executions are repeated to check determinism; 0 for never.</summary>
     public int CheckEvery { get; init; } = DefaultCheckEvery;
 
@@ -56,14 +59,32 @@ internal sealed record SuiteSearch(Setup Setup, SearchLoop Loop)
         var isOfCoyote = Searches.OfCoyote.Contains(Loop.Strategy);
         var coyote = isOfCoyote ? new CoyoteSearch(Loop.Strategy, estimatedLength) : null;
         var loop = Loop with { Search = coyote ?? Loop.Search };
+        var unobserved = Setup.Counts(Law.InvariantHeld.Name) ? new UnobservedCheck() : null;
+        List<(SuiteRun Run, ulong Seed)> open = [];
         var elapsed = loop.Run(Execute, (run, seed) =>
         {
-            executions++;
-            lastSeed = seed;
-            failure = run.Failure is null ? null : run;
-            return continues(run, seed);
+            open.Add((run, seed));
+            var awaitsCollection = unobserved is not null && run.Failure is null && open.Count < BatchSize
+                && open[0].Run.Report is TestReport { Findings.HasThrown: true };
+            return awaitsCollection || Deliver();
         });
+        Deliver();
         return new SearchResult(executions, elapsed, failure, lastSeed, coyote?.Report);
+
+        bool Deliver()
+        {
+            (var batch, open) = (open, []);
+            UnobservedCheck.Prepare(unobserved is null ? [] : batch.Select(one => one.Run.Report).OfType<TestReport>());
+            return batch.TrueForAll(one =>
+            {
+                var run = one.Run is { Failure: null, Report: TestReport report }
+                    && unobserved?.IsSuspect(report) == true ? Settle(one.Run) : one.Run;
+                executions++;
+                lastSeed = one.Seed;
+                failure = run.Failure is null ? null : run;
+                return continues(run, one.Seed);
+            });
+        }
     }
 
     /// <summary>The seed of an execution and its command; none if no options select this setup.</summary>
@@ -74,6 +95,14 @@ internal sealed record SuiteSearch(Setup Setup, SearchLoop Loop)
     /// <summary>Saves, shrinks and describes the failure of this search.</summary>
     public SavedFailure Report(SuiteRun failure, ulong seed, SuiteFailures failures) =>
         failures.Report(failure, seed, $"{Loop.Strategy}", SeedFor(failures.Program, seed));
+
+    /// <summary>Repeats an execution to find an unobserved exception. Returns the execution if it has none.</summary>
+    private SuiteRun Settle(SuiteRun run)
+    {
+        var settling = Setup with { Laws = [Law.InvariantHeld.Name] };
+        var again = settling.Run(new ReplayChooser(run.Choices, isStrict: true));
+        return UnobservedCheck.IsUnobserved(again.Failure?.Key) ? again : run;
+    }
 
     private SuiteRun Execute(IChooser chooser, ulong seed, int index)
     {

@@ -1,4 +1,6 @@
 using Vigil.Sim.Engine;
+using Vigil.Sim.Suites;
+using Vigil.Sim.Sweeps;
 using Vigil.Sim.Testing;
 using Xunit;
 
@@ -21,6 +23,22 @@ public sealed class UnobservedTests
             failure.Message);
         Assert.Equal(1, failure.Execution);
         Assert.True(failure.IsDeterministic);
+    }
+
+    [Fact]
+    public void The_search_of_a_suite_finds_it_too_and_its_schedule_replays()
+    {
+        var suite = new TestSuite("Shop", world => world.Start("shop", PlaceOrderAsync).Completion, ["Ordered"])
+        {
+            Cost = 1,
+            Executions = 3,
+            GuidedShare = 0,
+        };
+        var found = SuiteSearch.Of(new Setup(suite), executions: 3).Run();
+
+        Assert.Equal((1, 1UL), (found.Executions, found.Seed));
+        var replayed = Schedule.Of(found.Failure!, found.Seed, "Random").Run().Failure;
+        Assert.EndsWith("nothing awaited the failed task.", replayed?.Message, StringComparison.Ordinal);
     }
 
     private static async Task PlaceOrderAsync(MachineProcess process)
