@@ -18,6 +18,9 @@ internal interface IChooser
     /// <param name="enabled">At least two steps, the longest enabled first. Valid only during the call.</param>
     int ChooseStep(ReadOnlySpan<Step> enabled) => Choose(ChoiceKind.Step, "step", enabled.Length);
 
+    /// <summary>Whether the rest of the execution is of no interest, so that it ends after the current step.</summary>
+    bool HasEnded => false;
+
     /// <summary>Called after each step, even if there was no choice.</summary>
     /// <param name="step">The step.</param>
     /// <param name="touched">Everything that it touched. Valid only during the call.</param>

@@ -6,6 +6,8 @@ internal sealed class DivergenceChooser(IChooser inner) : IChooser
     /// <summary>Where the inner chooser diverged from its recording; null when it did not.</summary>
     public ReplayDivergedException? Divergence { get; private set; }
 
+    public bool HasEnded => Divergence is not null || inner.HasEnded;
+
     public int Choose(ChoiceKind kind, string site, int bound)
     {
         try

@@ -223,7 +223,7 @@ internal sealed class TestExecution
             Break(escape);
         }
 
-        if (_replay?.Divergence is not null)
+        if (_replay is { HasEnded: true })
         {
             _over.TrySetResult();
         }

@@ -178,7 +178,10 @@ internal sealed class AccessFinder
         if (SharedFields.OfReferenceCell(called) is { } contents)
         {
             var kind = called.MethodSig.Params.Count == 0 ? UseKind.Read : UseKind.Write;
-            return new SharedUse(contents.FullName, "ref.Value", kind, where);
+            return new SharedUse(contents.FullName, "ref.Value", kind, where)
+            {
+                Field = SharedFields.NamesOf(contents),
+            };
         }
 
         return DatabaseCalls.Use(instruction, _method, where) ?? LibraryCalls.OfReceiver(called, where);

@@ -78,8 +78,15 @@ internal static class SharedFields
         };
         return kind is { } known
             ? new SharedUse(field.FullName, CodeName.Of(field.DeclaringType, field.Name), known, where)
+            {
+                Field = NamesOf(field),
+            }
             : null;
     }
+
+    /// <summary>The value of <see cref="SharedUse.Field"/> for a field.</summary>
+    public static (string Class, string Name) NamesOf(FieldDef field) =>
+        (field.DeclaringType.ReflectionFullName, field.Name);
 
     /// <summary>A use of a field through its address. Without parts, the use is atomic.</summary>
     public static SharedUse UseOfAddress(FieldDef field, FieldParts? parts, string where)

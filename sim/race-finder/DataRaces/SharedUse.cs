@@ -90,6 +90,9 @@ internal sealed class SharedUse(string what, string name, UseKind kind, string w
     /// <summary>The member that is called on an object of the base library; empty for any other access.</summary>
     public string Member { get; init; } = "";
 
+    /// <summary>The field that it reads or writes as a whole, as reflection names it; null for any other use.</summary>
+    public (string Class, string Name)? Field { get; init; }
+
     /// <summary>What it uses of a field through the field's address; null for any other access.</summary>
     public FieldParts? Parts { get; init; }
 

@@ -62,6 +62,8 @@ internal static class SharedUses
                 writer.Write(use.Where);
                 writer.Write(use.Member);
                 writer.Write(use.Parts?.Text ?? "");
+                writer.Write(use.Field?.Class ?? "");
+                writer.Write(use.Field?.Name ?? "");
             }
         }
 
@@ -83,6 +85,7 @@ internal static class SharedUses
             {
                 Member = reader.ReadString(),
                 Parts = reader.ReadString() is [_, ..] parts ? new FieldParts(parts) : null,
+                Field = (reader.ReadString(), reader.ReadString()) is ([_, ..], _) field ? field : null,
                 Owner = owner,
                 Number = NumberOf(what),
             };

@@ -59,7 +59,7 @@ internal sealed class FaultTriggers(ThreadScheduler scheduler, MachineHost host,
             return;
         }
 
-        if (IsAimedAt(machine, operation, target))
+        if (IsAimedAt(CountCall(machine, operation, target)))
         {
             Trigger(me, new ProgramCall(machine, peer), _aimed);
         }
@@ -75,7 +75,8 @@ internal sealed class FaultTriggers(ThreadScheduler scheduler, MachineHost host,
     /// <remarks>Only an aimed fault starts before a command.</remarks>
     public void BeforeCommand(ControlledThread me, string text)
     {
-        if (host.Current is { Machine: var machine } && host.MayWait(me) && IsAimedAt(machine, "command", text))
+        if (host.Current is { Machine: var machine } && host.MayWait(me)
+            && IsAimedAt(CountCall(machine, "command", text)))
         {
             Trigger(me, new ProgramCall(machine), _aimed);
         }
@@ -99,28 +100,30 @@ internal sealed class FaultTriggers(ThreadScheduler scheduler, MachineHost host,
         $"{machine} {operation} ".Concat(target.Where(static letter => !char.IsAsciiDigit(letter)))
             .Aggregate(0UL, static (hash, letter) => StepId.Mix(hash, letter));
 
-    /// <summary>Counts a call, and returns whether it is the point of the plan.</summary>
-    private bool IsAimedAt(SimMachine machine, string operation, string target)
+    private bool IsAimedAt(List<InjectionPoint> points) => plan.FaultPoint is { } aim && points.Contains(aim);
+
+    /// <summary>Counts a call, and returns its injection point in each current disturbance.</summary>
+    private List<InjectionPoint> CountCall(SimMachine machine, string operation, string target)
     {
-        var collects = plan.SeenPoints is not null && !host.World.Tally.HasInjected;
-        if (!collects && (plan.FaultPoint is null || _aimed.Task.IsCompleted))
+        var seen = host.World.Tally.HasInjected ? null : plan.SeenPoints;
+        List<InjectionPoint> points = [];
+        if (seen is null && (plan.FaultPoint is null || _aimed.Task.IsCompleted))
         {
-            return false;
+            return points;
         }
 
-        var isAimedAt = false;
         foreach (var (number, end, counts) in _disturbances)
         {
             if (scheduler.Scheduler.Now < end && counts(machine))
             {
                 var site = new CallSite(number, Hash(machine.Name, operation, target));
                 var occurrence = _occurrences[site] = _occurrences.GetValueOrDefault(site) + 1;
-                (collects ? plan.SeenPoints : null)?.Add(site, occurrence);
-                isAimedAt |= plan.FaultPoint == new InjectionPoint(site, occurrence);
+                seen?.Add(site, occurrence);
+                points.Add(new InjectionPoint(site, occurrence));
             }
         }
 
-        return isAimedAt;
+        return points;
     }
 
     private void Trigger<T>(ControlledThread me, T call, TaskCompletionSource<T> waiting)

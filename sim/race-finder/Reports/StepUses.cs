@@ -33,8 +33,7 @@ internal sealed class StepUses
         {
             Keep(null, what);
         }
-        else if (use.IsExact && use.Kind != UseKind.Atomic && use.Parts is null
-            && use.What.Contains("::", StringComparison.Ordinal) && (use.IsOwn || _paused.Contains(use.What)))
+        else if (use is { Field: not null, Kind: not UseKind.Atomic } && (use.IsOwn || _paused.Contains(use.What)))
         {
             _last = (owner, use);
         }
@@ -50,19 +49,18 @@ internal sealed class StepUses
             : Separator + (told.Count > MaxTold ? "…, " : "") + string.Join(", ", told.TakeLast(MaxTold));
     }
 
-    /// <summary>The field that metadata names as <c>Type Namespace.Class/Nested::name</c>; null if unknown.</summary>
-    private static FieldInfo? FieldOf(object? owner, string what)
+    /// <summary>Finds the field of a use; null if it is unknown.</summary>
+    private static FieldInfo? FieldOf(object? owner, (string Class, string Name) names)
     {
         const BindingFlags Any =
             BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic;
         var tests = ControlledThreads.TestMethod?.Module.Assembly ?? typeof(object).Assembly;
-        var names = what[(what.IndexOf(' ') + 1)..].Split(") ")[^1].Replace('/', '+').Split("::");
         var type = owner as Type ?? owner?.GetType()
             ?? AssemblyLoadContext.GetLoadContext(tests)
-            ?.Assemblies.Select(one => one.GetType(names[0])).FirstOrDefault(static one => one is not null);
+            ?.Assemblies.Select(one => one.GetType(names.Class)).FirstOrDefault(static one => one is not null);
         for (; type is { ContainsGenericParameters: false }; type = type.BaseType)
         {
-            if (type.GetField(names[^1], Any) is { } field)
+            if (type.GetField(names.Name, Any) is { } field)
             {
                 return field;
             }
@@ -96,7 +94,7 @@ internal sealed class StepUses
 
     private void ReadLast()
     {
-        if (_last is var (owner, use) && FieldOf(owner, use.What) is { } field)
+        if (_last is (var owner, { Field: { } names } use) && FieldOf(owner, names) is { } field)
         {
             var name = use.Name[(use.Name.LastIndexOf('.') + 1)..].Split('@')[0];
             Keep(use.What, $"{name} {(use.MayWrite ? '=' : '→')} {Describe(field.GetValue(owner))}");

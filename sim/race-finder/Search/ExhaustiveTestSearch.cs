@@ -48,7 +48,10 @@ internal static class ExhaustiveTestSearch
     /// </summary>
     private sealed class Steps(ChoiceStream order) : IChooser
     {
+        /// <summary>The search's own exception, which must not be thrown on a thread of the test.</summary>
         private ExceptionDispatchInfo? _end;
+
+        public bool HasEnded => _end is not null;
 
         public int Choose(ChoiceKind kind, string site, int bound) =>
             Chance.IsStop(site) ? bound - 1 : 0;
@@ -67,9 +70,7 @@ internal static class ExhaustiveTestSearch
                 _end = ExceptionDispatchInfo.Capture(end);
             }
 
-            // End the execution as a diverged replay does. The search's own exception is kept for later, because this
-            // is a thread of the test.
-            throw new ReplayDivergedException(0, null, ChoiceKind.Step, "step", enabled.Length);
+            return 0;
         }
 
         public void Taken(Step step, IReadOnlyList<Footprint> touched)
