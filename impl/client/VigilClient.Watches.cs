@@ -62,6 +62,9 @@ public sealed partial class VigilClient
     /// <summary>The number of server watches that can currently be shared.</summary>
     internal int SharedWatches => _hub?.Count ?? 0;
 
+    /// <summary>Observes the watches that have no observer of their own; null for none.</summary>
+    internal IWatchObserver? WatchObserver { get; set; }
+
     /// <summary>Like the public overload, with an observer of reconnects.</summary>
     internal WatchHandle Watch(
         ClientWatchOptions options, IWatchObserver? observer, CancellationToken cancellationToken)
@@ -81,7 +84,7 @@ public sealed partial class VigilClient
     }
 
     private ResumingWatch Open(ClientWatchOptions options, long startRevision, IWatchObserver? observer) =>
-        new(options, startRevision, _watchStreams, ReadAnywayAsync, observer);
+        new(options, startRevision, _watchStreams, ReadAnywayAsync, observer ?? WatchObserver);
 
     private static AsyncUnaryCall<RangeResponse> SendRange(Endpoint endpoint, RangeRequest range, CallOptions call) =>
         endpoint.Kv.RangeAsync(range, call);

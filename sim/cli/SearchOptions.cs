@@ -22,8 +22,8 @@ internal static class SearchOptions
 
     public static readonly Option<int?> ExecutionsOrDefault = new("--executions", "-n")
     {
-        Description = "The number of executions. If neither this option nor --seconds is given, each test gets 1000 to "
-            + "10000 executions and at most 20 seconds. For Vigil's own simulation, the default is 5000, or 50 to 2000 "
+        Description = "The number of executions. If neither this option nor --seconds is given, each test gets 100 to "
+            + "10000 executions, or its attribute's. For Vigil's own simulation, the default is 5000, or 50 to 2000 "
             + "with --suite.",
         HelpName = "count",
     };

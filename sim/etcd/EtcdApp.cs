@@ -43,9 +43,14 @@ public sealed class EtcdApp
     public bool IsRunning => Process.Process.IsAlive;
 
     /// <summary>Creates a client that has the specified options and can connect to all members.</summary>
-    public VigilClient Connect(VigilClientOptions options) => _world.Host is null
-        ? new VigilClient(ConnectToEachMember(), options, Clock, Process, Process)
-        : SocketClients.Connect(Urls, options);
+    public VigilClient Connect(VigilClientOptions options)
+    {
+        var client = _world.Host is null
+            ? new VigilClient(ConnectToEachMember(), options, Clock, Process, Process)
+            : SocketClients.Connect(Urls, options);
+        client.WatchObserver = new WatchRestarts(_world, Process.Name);
+        return client;
+    }
 
     /// <summary>Returns a new connection to each member.</summary>
     internal CallInvoker[] ConnectToEachMember() =>

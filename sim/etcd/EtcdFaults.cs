@@ -40,10 +40,12 @@ public enum EtcdFaults
     /// </summary>
     PartitionedMember = 512,
 
-    /// <summary>A client is killed before or after any message, even if the client only reads and watches.</summary>
+    /// <summary>A client is killed at any message, or in any step of the code that handles a message.</summary>
     CrashAnywhere = 1024,
 
-    /// <summary>A client's process is paused for a while, before or after any message.</summary>
+    /// <summary>
+    /// A client's process is paused for a while, at any message. A client with a lease is also paused between messages.
+    /// </summary>
     Pause = 2048,
 
     /// <summary>A client's connections stop for good, without a reset. New connections work.</summary>
@@ -75,7 +77,15 @@ public enum EtcdFaults
     /// <summary>A client's wall clock jumps forward or backward, and is corrected later.</summary>
     ClockJump = 524288,
 
-    /// <summary>The default: all faults except <see cref="Restore"/>, as far as the members allow them.</summary>
+    /// <summary>
+    /// An operator deletes a key that a client has written, or revokes a client's lease. This fault is off by default,
+    /// because no lock or election stays exclusive under it.
+    /// </summary>
+    Operator = 1048576,
+
+    /// <summary>
+    /// The default: all faults except <see cref="Restore"/> and <see cref="Operator"/>, as far as the members allow.
+    /// </summary>
     All = DelayedRead | Disconnect | Compaction | LostResponse | Crash | LeaseExpiry | Restart | LeaderChange
         | LaggingMember | PartitionedMember | CrashAnywhere | Pause | HalfOpen | QuorumLoss | NoSpace | BoundaryData
         | Stop | FrozenMember | ClockJump,

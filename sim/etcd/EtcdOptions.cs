@@ -25,7 +25,7 @@ public sealed class EtcdOptions
     public bool WeakAsEtcd { get; init; } = true;
 
     /// <summary>Gets the virtual time that clients get to recover, up to an hour. The default is one minute.</summary>
-    /// <remarks>If the test then fails, the search repeats the execution with up to 31 more minutes.</remarks>
+    /// <remarks>If the test then fails, the search repeats the execution with up to 7 more minutes.</remarks>
     public TimeSpan SettleTime { get; init; } = TimeSpan.FromSeconds(DefaultSettleSeconds);
 
     /// <summary>Gets the enabled faults that the number of members allows.</summary>

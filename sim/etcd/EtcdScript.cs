@@ -23,6 +23,9 @@ public sealed class EtcdScript
     /// <summary>Gets the keys and values that faults may add; null unless the whole script was generated.</summary>
     internal ScriptData? Data { get; init; }
 
+    /// <summary>Gets the failure of a test that never runs this script; null unless a part was generated.</summary>
+    internal string? NeverRan { get; init; }
+
     /// <summary>Gets the transactions. Shrinking empties a step, so that later faults keep their positions.</summary>
     internal ImmutableList<KvRequest[]> Steps { get; }
 
@@ -44,11 +47,11 @@ public sealed class EtcdScript
 
     /// <summary>Returns a new script that consists of this script followed by a put.</summary>
     /// <exception cref="ArgumentException">The key is empty.</exception>
-    public EtcdScript Put(string key, string value) => new(Steps.Add([PutOf(key, value)]));
+    public EtcdScript Put(string key, string value) => new(Steps.Add([PutOf(key, value)])) { NeverRan = NeverRan };
 
     /// <summary>Returns a new script that consists of this script followed by the deletion of a key.</summary>
     /// <exception cref="ArgumentException">The key is empty.</exception>
-    public EtcdScript Delete(string key) => new(Steps.Add([DeleteOf(key)]));
+    public EtcdScript Delete(string key) => new(Steps.Add([DeleteOf(key)])) { NeverRan = NeverRan };
 
     /// <summary>Returns a string that lists the writes.</summary>
     public override string ToString() =>

@@ -183,6 +183,10 @@ internal sealed class EtcdServers(SimWorld world, SimCluster host, StoreHistory 
             (leader, options) => new Api.Maintenance.MaintenanceClient(leader).MoveLeaderAsync(request, options));
     }
 
+    /// <summary>Revokes a lease, unless it has ended.</summary>
+    public Task RevokeAsync(long lease) => CallAsync(
+        (leader, options) => new Api.Lease.LeaseClient(leader).LeaseRevokeAsync(new() { ID = lease }, options));
+
     /// <summary>Applies writes in one revision.</summary>
     public Task WriteAsync(Model.KvRequest[] writes)
     {

@@ -53,7 +53,8 @@ internal sealed class RootClient(SimWorld world)
         catch (RpcException failure) when (!IsPermanent(failure))
         {
             // A restore can make the revision of a compaction a future revision.
-            return EtcdErrors.Compacted.Is(failure) || EtcdErrors.FutureRev.Is(failure);
+            return EtcdErrors.Compacted.Is(failure) || EtcdErrors.FutureRev.Is(failure)
+                || EtcdErrors.LeaseNotFound.Is(failure);
         }
     }
 

@@ -53,7 +53,10 @@ internal sealed class ScriptGenerator
             steps.Add(world.Choose($"script.step{index}", KeepBound) > 0 ? step : []);
         }
 
-        return new EtcdScript([.. steps]) { Data = _data };
+        var neverRan = $"the generated script of \"{_data.Prefix}\" never ran to its end; "
+            + "await etcd.RunAsync with that script, or remove the script";
+        world.Tally.Expected.Add(neverRan, 0);
+        return new EtcdScript([.. steps]) { Data = _data, NeverRan = neverRan };
     }
 
     private static global::FsCheck.Gen<Write[][]> CreateGenerator()

@@ -111,7 +111,7 @@ public sealed class SimEtcd
     /// <remarks>
     /// The time is longer after a large burst. If clients are still writing after that time, this method waits up to
     /// another minute for a pause in the writes. If the test fails afterward, the search repeats the execution with up
-    /// to 31 more minutes. A test that then passes only gets a warning.
+    /// to 7 more minutes. A test that then passes only gets a warning.
     /// </remarks>
     public Task SettleAsync() => World.Test.Spawn("etcd.settle", async () =>
     {
@@ -238,6 +238,7 @@ public sealed class SimEtcd
         {
             Aimable = _options.PossibleFaults & ~excluded,
             Data = script?.Data,
+            NeverRan = script?.NeverRan,
         };
         return _run = new ScriptRun(context).Start();
     }

@@ -39,6 +39,15 @@ internal sealed record ControlledResult(string Test, int Executions, long Steps)
     /// <summary>What the search has left out of the test's own code when its time was up; null for nothing.</summary>
     public string? Untried { get; init; }
 
+    /// <summary>The time limit of the search if the user didn't set it; otherwise null.</summary>
+    public TimeSpan? DefaultTime { get; init; }
+
+    /// <summary>The failure of a search that was incomplete at a limit that nobody set; otherwise null.</summary>
+    public string? Overdue => Untried is null || IsRed || DefaultTime is not { } limit ? null : string.Create(
+        CultureInfo.InvariantCulture,
+        $"The search is incomplete after {limit.TotalMinutes:0} minutes: {Untried}. Make the test smaller, or accept "
+            + $"a partial search: set Seconds or Executions, or pass --seconds or -n.");
+
     /// <inheritdoc cref="Testing.SimulationResult.Incomplete"/>
     public string? Gap { get; init; }
 

@@ -136,6 +136,7 @@ internal sealed class ControlledTests
     }
 
     /// <summary>Runs a test that could not be searched once, on real threads and in real time.</summary>
+    /// <remarks>That run isn't enough for a test that asks for a search with its own attribute.</remarks>
     /// <param name="result">The result of the test's search. Any other result is returned unchanged.</param>
     /// <param name="stop">Cancels the operation.</param>
     /// <exception cref="ControlledTestException">The process of the test ended without a result.</exception>
@@ -153,6 +154,11 @@ internal sealed class ControlledTests
         {
             { NotSearched: { } skip } when TestFrameworks.IsSkip(skip) => result with { NotSearched = skip },
             { FirstFailure: { } failure } => result with { HasRunNormally = true, NormalFailure = failure },
+            { Executions: > 0 } when Find(result.Test) is { IsMarked: true } => result with
+            {
+                Gap = $"it has [Simulated], but can't be searched. {why} Change the test, or accept a single run: "
+                    + "use your framework's ordinary attribute instead of [Simulated]",
+            },
             { Executions: > 0 } => result with { HasRunNormally = true },
             _ => result with
             {
@@ -256,6 +262,7 @@ internal sealed class ControlledTests
     private WorkerRequest RequestFor(string name, SimulationSchedule schedule) => new(AssemblyPath)
     {
         Test = name,
+        HasMachines = Find(name)?.HasMachines == true,
         Schedule = schedule.Write(),
         Settings = Settings ?? (File.Exists(schedule.Place?.Settings) ? schedule.Place.Settings : null),
         Seed = schedule.Seed,
@@ -277,8 +284,14 @@ internal sealed class ControlledTests
                 + "OnMachines.");
         }
 
+        var listed = Find(name);
+        if (options is { GivenExecutions: null, Time: null })
+        {
+            options = options with { GivenExecutions = listed?.Executions, Time = listed?.Time };
+        }
+
         var escalates = options.Escalates;
-        var time = options.Time ?? (escalates && options.GivenExecutions is null ? ScheduleOptions.TimeDefault : null);
+        var time = options.Time ?? (escalates && options.GivenExecutions is null ? options.DefaultTime : null);
         return new WorkerRequest(AssemblyPath)
         {
             Test = name,
@@ -286,7 +299,8 @@ internal sealed class ControlledTests
             Seed = options.Seed,
             Executions = options.GivenExecutions ?? (options.Time is null ? null : int.MaxValue),
             Time = time is null || options.TimeLeft < time ? options.TimeLeft : time,
-            HasDefaultTime = options.Time is null,
+            HasDefaultTime = options.Time is null && time is not null && !(options.TimeLeft < time),
+            HasMachines = listed?.HasMachines == true,
             TimeLeft = options.TimeLeft,
             SharesWorker = options.SharesWorker && escalates,
             ShrinkTime = options.ShrinkTime,
@@ -300,6 +314,8 @@ internal sealed class ControlledTests
             KnownRaces = _knownRaces,
         };
     }
+
+    private ListedTest? Find(string name) => Tests.FirstOrDefault(test => test.Name == name);
 
     private static string FirstLine(string text) => text.Split('\n')[0].TrimEnd();
 
@@ -383,6 +399,7 @@ internal sealed class ControlledTests
             NotSearched = answer.NotSearched,
             Explored = answer.Explored,
             Untried = answer.Untried,
+            DefaultTime = request.HasDefaultTime ? request.Time : null,
             Gap = answer.NotSearched is null ? answer.Gap : null,
             Advice = answer.Advice,
             Uncontrolled = answer.Uncontrolled,

@@ -24,6 +24,9 @@ internal sealed record ExecutionPlan
     /// <summary>Whether a pause may last for a few milliseconds, in which timers become due.</summary>
     public bool PausesTakeTime { get; init; }
 
+    /// <summary>Whether threads may stay paused while all others wait for short timers.</summary>
+    public bool PausesOutlastTimers { get; init; }
+
     /// <summary>Whether the answer to a database command may be a later step.</summary>
     public bool DelaysAnswers { get; init; }
 
@@ -98,6 +101,7 @@ internal sealed record ExecutionPlan
             Calls = sites.Contains(Chance.CallSite),
             Focus = sites.Where(SharedUse.IsSite).ToHashSet(StringComparer.Ordinal),
             PausesTakeTime = sites.Contains(SwitchPoints.TimeSite),
+            PausesOutlastTimers = sites.Contains(LongPauses.Site),
             DelaysAnswers = sites.Contains(DelayedAnswer.Site),
             MovesWork = sites.Contains(ThreadScheduler.WorkerSite),
             Faults = FaultInjector.In(choices),

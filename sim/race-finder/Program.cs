@@ -99,10 +99,7 @@ internal static class Program
     {
         if (request.Test.Length == 0)
         {
-            return new WorkerAnswer
-            {
-                Tests = [.. load().List().Select(static one => new ListedTest(one.Name, one.Test.Traits))],
-            };
+            return new WorkerAnswer { Tests = [.. load().List().Select(static one => Describe(one.Name, one.Test))] };
         }
 
         if (request.Omission == Omission.Scheduler)
@@ -126,6 +123,18 @@ internal static class Program
         return request.Omission != Omission.None ? searched.RunOnce()
             : schedule is null ? new TestExploration(request, searched, tell).Search()
             : new TestReplay(request, searched, tell).Replay(schedule);
+    }
+
+    private static ListedTest Describe(string name, TestCase test)
+    {
+        var options = TestSearch.OptionsOf(test.Type, test.Method.Name);
+        return new ListedTest(name, test.Traits)
+        {
+            IsMarked = test.Method.CustomAttributes.Any(TestSearch.IsMark),
+            HasMachines = TestCase.TakesWorld(test.Method) && !OperatingSystem.IsWindows(),
+            Executions = options.GivenExecutions,
+            Time = options.Time,
+        };
     }
 
     /// <summary>Returns a function that loads the tests, with the instrumentation that a request needs.</summary>

@@ -6,14 +6,12 @@ namespace Vigil.Sim.Control;
 /// <summary>Represents the options of the race finder for <see cref="Schedules.CheckAsync"/>.</summary>
 public sealed record ScheduleOptions
 {
-    /// <summary>The real time after which a search that escalates stops, unless it has another limit.</summary>
-    internal static readonly TimeSpan TimeDefault = TimeSpan.FromSeconds(20);
-
     /// <summary>Gets or sets the maximum number of executions, which must be at least 1.</summary>
     /// <remarks>
-    /// If you set neither this property nor a time limit, an escalating search runs 1,000 to 10,000 executions and
-    /// stops after at most 20 seconds. A test with more shared-memory accesses gets more executions. A test of
-    /// declared operations first runs their pairs, in up to five times as many executions and half as much time.
+    /// If you set neither this property nor a time limit, an escalating search runs 100 to 10,000 executions, depending
+    /// on the test's shared-memory accesses and on the size of its executions. The test fails if that search is still
+    /// incomplete after ten minutes. A test of declared operations first runs their pairs, in up to five times as many
+    /// executions and half as much time.
     /// </remarks>
     public int Executions
     {
@@ -82,6 +80,9 @@ public sealed record ScheduleOptions
 
     /// <summary>The number of executions if it was set; otherwise null.</summary>
     internal int? GivenExecutions { get; init; }
+
+    /// <summary>The real time after which a search that escalates stops, unless it has another limit.</summary>
+    internal TimeSpan DefaultTime { get; init; } = TimeSpan.FromMinutes(10);
 
     /// <summary>The real time that the search must not exceed, whatever its own budget is; null for none.</summary>
     internal TimeSpan? TimeLeft { get; init; }

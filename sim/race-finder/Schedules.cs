@@ -22,8 +22,8 @@ public static class Schedules
     /// teardown.
     /// </para>
     /// <para>
-    /// If the race finder does not support the test, for example because the test starts a process, the test runs once
-    /// normally and the reason is written to the console.
+    /// If the race finder does not support the test, for example because the test starts a process, this method throws
+    /// an exception that gives the reason.
     /// </para>
     /// </remarks>
     /// <param name="test">
@@ -45,13 +45,9 @@ public static class Schedules
     public static async Task CheckAsync(
         Func<Task> test, ScheduleOptions? options = null, [CallerMemberName] string name = "")
     {
-        if (await SearchAsync(test, options, name) is not { } outcome)
+        // A test that skips itself must also do so in the caller's framework.
+        if (await SearchAsync(test, options, name) is not { IsSearched: true })
         {
-            await test();
-        }
-        else if (!outcome.IsSearched)
-        {
-            Console.WriteLine(outcome.Text);
             await test();
         }
     }
@@ -61,8 +57,7 @@ public static class Schedules
     /// if the test fails under one of them.
     /// </summary>
     /// <remarks>
-    /// Each machine has its own threads, timers, sockets, files and environment variables. Unlike
-    /// <see cref="CheckAsync"/>, this method throws an exception if the race finder does not support the test.
+    /// Each machine has its own threads, timers, sockets, files and environment variables.
     /// </remarks>
     /// <inheritdoc cref="CheckAsync" path="/param|/exception"/>
     public static async Task CheckMachinesAsync(
@@ -98,7 +93,7 @@ public static class Schedules
                 nameof(test));
         }
 
-        return await new TestSearch(options).RunAsync(
+        return await new TestSearch(options) { MustSearch = true }.RunAsync(
             type.Assembly.Location, $"{type.FullName}.{test.Method.Name}", name);
     }
 

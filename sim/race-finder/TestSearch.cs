@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Reflection;
 using Vigil.Sim.Control;
 using Vigil.Sim.Engine;
 using Vigil.Sim.Strategies;
@@ -39,6 +40,9 @@ internal sealed record TestSearch(ScheduleOptions Options)
 
     /// <summary>Whether a test that can't be searched runs once, because its caller doesn't run it.</summary>
     public bool RunsUnsearched { get; init; }
+
+    /// <summary>Whether a test that can't be searched is an error, unless it skips itself.</summary>
+    public bool MustSearch { get; init; }
 
     /// <summary>Whether its failures count against the <see cref="ShrinkQuota"/> of the test run.</summary>
     private bool HasShrinkQuota { get; init; }
@@ -91,12 +95,15 @@ internal sealed record TestSearch(ScheduleOptions Options)
     public static string SearchAlso(Type type, string method) =>
         IsRunning ? "" : RunMarkedAsync(type, method, CancellationToken.None).GetAwaiter().GetResult().Text;
 
+    /// <summary>Whether an attribute is the <c>[Simulated]</c> of any framework.</summary>
+    public static bool IsMark(CustomAttributeData attribute) => attribute.AttributeType.Name == "SimulatedAttribute";
+
     /// <summary>
     /// The options that the attributes of a method and its assembly name. They are the same in each package.
     /// </summary>
-    private static ScheduleOptions OptionsOf(Type type, string method) => type.Assembly.GetCustomAttributesData()
+    public static ScheduleOptions OptionsOf(Type type, string method) => type.Assembly.GetCustomAttributesData()
         .Concat(type.GetMember(method, LoadedTests.Any).SelectMany(static one => one.GetCustomAttributesData()))
-        .Where(static one => one.AttributeType.Name == "SimulatedAttribute")
+        .Where(IsMark)
         .SelectMany(static one => one.NamedArguments)
         .Aggregate(new ScheduleOptions(), static (options, named) => (named.MemberName, named.TypedValue.Value) switch
         {
@@ -178,7 +185,7 @@ internal sealed record TestSearch(ScheduleOptions Options)
         }
 
         Settings.DeleteUnshrunk(label);
-        if ((result.NormalFailure is null ? result.Unchecked : result.Unsearched) is { } message)
+        if ((result.NormalFailure is null ? result.Unchecked ?? result.Overdue : result.Unsearched) is { } message)
         {
             throw new ControlledTestFailedException(message);
         }
@@ -187,6 +194,12 @@ internal sealed record TestSearch(ScheduleOptions Options)
         {
             if (!TestFrameworks.IsSkip(why))
             {
+                if (MustSearch)
+                {
+                    throw new ControlledTestException(
+                        $"{label} can't be searched. {why} Change the test, or call it without the race finder.");
+                }
+
                 Settings.Warn(label, [$"the test ran only once, because it can't be searched. {why}"]);
             }
 

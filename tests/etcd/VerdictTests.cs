@@ -15,6 +15,7 @@ public sealed class VerdictTests
     [InlineData(nameof(Subjects.OtherPrefix), "no client read, wrote or watched a generated key")]
     [InlineData(nameof(Subjects.NoRun), "no fault was injected")]
     [InlineData(nameof(Subjects.RejectedWrites), "etcd rejected every write")]
+    [InlineData(nameof(Subjects.UnusedScript), "the generated script of \"c/\" never ran")]
     public async Task A_test_that_checked_nothing_fails(string method, string expected)
     {
         var failure = await Record.ExceptionAsync(() => Cases.Of<Subjects>(method).CheckAsync(Cases.Settings));
@@ -40,16 +41,19 @@ public sealed class VerdictTests
         }
     }
 
-    [Fact]
-    public async Task A_lasting_failure_says_how_long_the_clients_had() => Assert.Contains(
-        "the test also fails if the clients get 31 min more to recover",
-        await Cases.Of<Subjects>(nameof(Subjects.NoRecovery)).FailAsync(),
-        StringComparison.Ordinal);
+    [Theory]
+    [InlineData(nameof(Subjects.NoRecovery), "the test also fails if the clients get 31 min more to recover")]
+    [InlineData(nameof(Subjects.LateRecovery), "the clients recover only within 31 min after the time to settle")]
+    [InlineData(nameof(Subjects.Livelock), "500 times without a pause: get k at revision 9 … OutOfRange")]
+    [InlineData(nameof(Subjects.ResumedWatch), "app: will create its watch again: ")]
+    public async Task A_failure_names_its_cause(string method, string cause) =>
+        Assert.Contains(cause, await Cases.Of<Subjects>(method).FailAsync(), StringComparison.Ordinal);
 
     [Theory]
     [InlineData(nameof(Subjects.DefaultFaults), @"20 executions; tried \d+ of \d+ pairs .*\(not tried: ")]
     [InlineData(nameof(Subjects.DefaultBudget), @" executions; tried (\d+) of \1 pairs of a call and a fault;")]
     [InlineData(nameof(Subjects.MemberList), "5 executions")]
+    [InlineData(nameof(Subjects.ShortPauses), "1 executions")]
     public async Task A_complete_pass_has_no_warning(string method, string pattern)
     {
         var summary = await Cases.Of<Subjects>(method).CheckAsync(Cases.Settings);
@@ -120,6 +124,27 @@ public sealed class VerdictTests
         [EtcdProperty(Executions = 1, Members = 1, Faults = EtcdFaults.None)]
         public Task NoRecovery(SimEtcd etcd) => RecoverAsync(etcd, TimeSpan.FromHours(1));
 
+        [EtcdProperty(Executions = 1, Members = 1, Faults = EtcdFaults.None)]
+        public Task LateRecovery(SimEtcd etcd) => RecoverAsync(etcd, TimeSpan.FromMinutes(20));
+
+        [EtcdProperty(Executions = 1, Members = 1, Faults = EtcdFaults.None)]
+        public Task UnusedScript(SimEtcd etcd, [Keys("c/")] EtcdScript script) => etcd.RunAsync();
+
+        [EtcdProperty(Executions = 1, Members = 1, Faults = EtcdFaults.None)]
+        public Task Livelock(SimEtcd etcd) => RetryAsync(etcd, TimeSpan.Zero);
+
+        [EtcdProperty(Executions = 1, Members = 1, Faults = EtcdFaults.None)]
+        public Task ShortPauses(SimEtcd etcd) => RetryAsync(etcd, TimeSpan.FromMilliseconds(1));
+
+        [EtcdProperty(Executions = 1, Members = 1, Faults = EtcdFaults.None)]
+        public async Task ResumedWatch(SimEtcd etcd)
+        {
+            await WatchAsync(etcd, new EtcdScript().Put("c/a", "1"));
+            etcd.World.Reset("app", "server");
+            await etcd.World.Delay(TimeSpan.FromSeconds(5));
+            Assert.Fail("The trace is needed.");
+        }
+
         [EtcdProperty(Executions = 5, Members = 3, Faults = EtcdFaults.None)]
         public Task MemberList(SimEtcd etcd) => etcd.StartClient("app", static async app =>
         {
@@ -150,6 +175,18 @@ public sealed class VerdictTests
             await app.Client.PutAsync("json", $"{new string('x', 200)}b", default);
             etcd.World.Network.AddRefusal("app", "server");
             await new KV.KVClient(app.Invoker).DeleteRangeAsync(new() { Key = KeySelector.Exactly("beat").Key });
+        }).Completion;
+
+        private static Task RetryAsync(SimEtcd etcd, TimeSpan pause) => etcd.StartClient("app", async app =>
+        {
+            await app.Client.GetAsync("k", default);
+            var future = new RangeRequest { Key = KeySelector.Exactly("k").Key, Revision = 9 };
+            for (var attempt = 0; attempt < 600; attempt++)
+            {
+                using var call = new KV.KVClient(app.Invoker).RangeAsync(future);
+                await Assert.ThrowsAsync<RpcException>(() => call.ResponseAsync);
+                await Task.Delay(pause, app.Clock);
+            }
         }).Completion;
 
         private static async Task RecoverAsync(SimEtcd etcd, TimeSpan time)

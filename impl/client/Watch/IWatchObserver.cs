@@ -10,6 +10,12 @@ internal interface IWatchObserver
     /// <param name="fromRevision">The start revision of the new stream; 0 for the current one.</param>
     void Reconnected(int attempt, long fromRevision);
 
+    /// <summary>The watch leaves its server watch, and will create another one. Retries don't count.</summary>
+    /// <param name="reason">Why it does so, as a clause.</param>
+    void Leaving(string reason)
+    {
+    }
+
     /// <summary>The server sent events again, or events that were not requested; they are not delivered.</summary>
     void Disbelieved(long headerRevision, IReadOnlyList<Event> events);
 

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
+using Grpc.Core;
 using Vigil.Api;
 
 namespace Vigil.Client;
@@ -78,6 +79,7 @@ internal sealed class ResumingWatch(
             if (watch.End != WatchOnStreamEnd.Broken)
             {
                 _isAlone = watch.End == WatchOnStreamEnd.Separated;
+                observer?.Leaving(_isAlone ? "it needs a stream of its own" : "it moves to another stream");
                 Close();
                 _cursor.Resume();
                 return null;
@@ -98,6 +100,8 @@ internal sealed class ResumingWatch(
         // Only this stream has ended; the next one may work, unless the watch was canceled.
         if (!cancellationToken.IsCancellationRequested)
         {
+            (_failures == 0 ? observer : null)?.Leaving(
+                (failure as RpcException)?.Status.Detail ?? failure?.Message ?? "the server has ended the stream");
             options.Health?.Interrupted(failure);
             _watch?.Stream.Break(failure);
             await ReplaceAsync(endpoint, cancellationToken);
@@ -163,6 +167,7 @@ internal sealed class ResumingWatch(
         if (response.Canceled && response.CompactRevision > _quiet.From && response.CompactRevision <= _quiet.Until)
         {
             // The watch needs none of the compacted revisions, so it checks only the remaining ones.
+            observer?.Leaving("revisions that it only checks again are compacted");
             Store = Store with { QuietFrom = response.CompactRevision };
             Close();
             _cursor.Resume();
@@ -193,6 +198,7 @@ internal sealed class ResumingWatch(
         if (_cursor.Next == 0 && options.Start?.Take() is { } start && !start.Equals(response.Header))
         {
             // A later call has overtaken the creation, so the watch starts again from the revision before that call.
+            observer?.Leaving("a later call has overtaken its creation");
             (response.Header, Store) = (start, StoreMark.Of(start));
             Close();
         }

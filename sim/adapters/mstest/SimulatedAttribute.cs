@@ -11,7 +11,7 @@ namespace Vigil.Simulation.MSTest;
 /// in virtual time. The race finder controls its tasks, threads, locks, timers, clocks and sockets.
 /// <para>
 /// A failure includes the trace and a schedule file that replays it. If the race finder does not support the test, the
-/// test runs once normally, and the result gives the reason.
+/// test fails, and the result gives the reason.
 /// </para>
 /// </remarks>
 /// <param name="callerFilePath">The source file of the test. The compiler supplies this value.</param>

@@ -12,7 +12,7 @@ namespace Vigil.Simulation.TUnit;
 /// in virtual time. The race finder controls its tasks, threads, locks, timers, clocks and sockets.
 /// <para>
 /// A failure includes the trace and a schedule file that replays it. If the race finder does not support the test, the
-/// test runs once normally, and the result gives the reason.
+/// test fails, and the result gives the reason.
 /// </para>
 /// <para>
 /// If you apply this attribute to an assembly, each test runs normally and also runs under the race finder.
@@ -63,13 +63,15 @@ public sealed class SimulatedAttribute
     async ValueTask ITestExecutor.ExecuteTest(TestContext context, Func<ValueTask> action)
     {
         var test = context.Metadata.TestDetails;
+        var isMarked =
+            test.ClassType.GetMember(test.MethodName).Any(static one => IsDefined(one, typeof(SimulatedAttribute)));
         var outcome = await TestSearch.RunMarkedAsync(
             test.ClassType,
             test.MethodName,
             context.Execution.CancellationToken,
-            treeNode: $"/*/*/{test.ClassType.Name}/{test.MethodName}");
-        if (!outcome.IsSearched
-            || !test.ClassType.GetMember(test.MethodName).Any(static one => IsDefined(one, typeof(SimulatedAttribute))))
+            treeNode: $"/*/*/{test.ClassType.Name}/{test.MethodName}",
+            runsUnsearched: isMarked);
+        if (!outcome.IsSearched || !isMarked)
         {
             await action();
         }

@@ -16,7 +16,7 @@ namespace Vigil.Simulation.Xunit3;
 /// in virtual time. The race finder controls its tasks, threads, locks, timers, clocks and sockets.
 /// <para>
 /// A failure includes the trace and a schedule file that replays it. If the race finder does not support the test, the
-/// test runs once normally, and the result gives the reason.
+/// test fails, and the result gives the reason.
 /// </para>
 /// <para>
 /// If you apply this attribute to an assembly, each test runs normally and also runs under the race finder.

@@ -43,7 +43,7 @@ internal static class JUnitFile
     private static string? KindOf(TestVerdict verdict) => verdict.Outcome switch
     {
         Outcome.Passed => null,
-        Outcome.Broken or Outcome.Race or Outcome.Unchecked => "failure",
+        _ when verdict.IsRed => "failure",
         Outcome.Unfinished => "error",
         _ => "skipped",
     };

@@ -62,7 +62,7 @@ internal static class TestCommand
 
     private static readonly Option<bool> Strict = new("--strict")
     {
-        Description = "Also fail the run if the result of a test is 'not searched' or 'incomplete'.",
+        Description = "Also fail the run if a test is 'not searched', or 'incomplete' at a limit that you set.",
     };
 
     private static readonly Option<Strategy> By = new("--strategy")

@@ -53,7 +53,8 @@ internal sealed record TestVerdict(ControlledResult Result, Outcome Outcome, Tim
     public string? BySeed { get; init; }
 
     /// <summary>Whether the test failed, has a data race, or checked too little.</summary>
-    public bool IsRed => Outcome is Outcome.Broken or Outcome.Race or Outcome.Unchecked;
+    public bool IsRed => Outcome is Outcome.Broken or Outcome.Race or Outcome.Unchecked
+        || (Outcome == Outcome.Incomplete && Result.Overdue is not null);
 
     /// <summary>Creates the verdict of a result, and saves its failure in the folder <c>failures</c>.</summary>
     public static TestVerdict Of(ControlledResult result, TimeSpan took)
@@ -67,7 +68,7 @@ internal sealed record TestVerdict(ControlledResult Result, Outcome Outcome, Tim
             : Outcome.Passed;
         return new TestVerdict(result, outcome, took)
         {
-            Message = result.Unchecked ?? result.Unsearched ?? result.Failure?.Message
+            Message = result.Unchecked ?? result.Unsearched ?? result.Failure?.Message ?? result.Overdue
                 ?? result.Races.Select(static race => $"data race: {race}").FirstOrDefault()
                 ?? (result.Untried is { } untried ? $"{untried}; raise --seconds or --total-seconds" : null),
             Files = result.Failure is { } failure ? Save(failure, result.Test) : null,

@@ -157,6 +157,14 @@ internal sealed class DiskImage
 
     internal bool Has(string name) => _names.ContainsKey(name);
 
+    /// <summary>The names that a crash can leave.</summary>
+    internal IEnumerable<string> PossibleNames =>
+        _durableNames.Keys.Union(_changes.Select(static change => change.To).OfType<string>());
+
+    /// <summary>The old and the new name in the last unsynced change of a name; null for no such change.</summary>
+    internal (string? From, string? To)? UnsyncedChangeOf(string name) =>
+        _changes.FindLast(change => change.From == name || change.To == name) is { } last ? (last.From, last.To) : null;
+
     internal int CountCall() => Calls++;
 
     internal DiskNode Create(string name)

@@ -72,6 +72,12 @@ internal sealed class SimProcess : ISpawner, IEntropy
     /// <summary>How often its timers have fired.</summary>
     internal int TimersFired { get; set; }
 
+    /// <summary>
+    /// Called at the end of a step that may have run the user's code: on machines, one that has accessed memory there,
+    /// and in fast mode, that of a timer. Null for no callback.
+    /// </summary>
+    internal Action? OnWork { get; set; }
+
     /// <summary>The names of the spawned tasks that have not ended.</summary>
     public IEnumerable<string> Running => _running.Values.Select(lane => lane.Name);
 

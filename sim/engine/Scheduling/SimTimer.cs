@@ -100,5 +100,10 @@ internal sealed class SimTimer(Scheduler scheduler, SimClock clock, Lane lane, T
         {
             ExecutionContext.Run(_context, _callback, state);
         }
+
+        if (Scheduler.Threads is null)
+        {
+            lane.Process.OnWork?.Invoke();
+        }
     }
 }

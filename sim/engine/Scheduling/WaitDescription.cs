@@ -18,7 +18,7 @@ internal static class WaitDescription
 
     /// <summary>Describes the wait: the methods from the outermost, and what the innermost waits for.</summary>
     /// <param name="task">The task; null when it was never started.</param>
-    /// <param name="nameOf">Names the method of a state machine; null for its name alone.</param>
+    /// <param name="nameOf">Names the method of a state machine; null for its name alone. Empty omits it.</param>
     public static string Describe(Task? task, Func<object, string>? nameOf = null)
     {
         List<string> methods = [];
@@ -34,6 +34,7 @@ internal static class WaitDescription
             at = AwaitedBy(machine);
         }
 
+        methods.RemoveAll(static name => name.Length == 0);
         var where = methods.Count == 0 ? "" : $"in {string.Join(" > ", methods)} ";
         return at switch
         {
@@ -46,9 +47,9 @@ internal static class WaitDescription
     }
 
     /// <summary>A task, what it awaits, what that awaits, and so on.</summary>
-    public static IEnumerable<object> ChainOf(object task)
+    public static IEnumerable<object> ChainOf(object? task)
     {
-        var at = (object?)task;
+        var at = task;
         for (var depth = 0; depth < MaxDepth && at is not null; depth++)
         {
             yield return at;

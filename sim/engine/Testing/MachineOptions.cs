@@ -48,6 +48,13 @@ public sealed record MachineOptions
     /// <summary>Gets what a power cut can do to unsynced files. The default is <see cref="DiskModel.Linux"/>.</summary>
     public DiskModel Disk { get; init; }
 
+    /// <summary>Gets a value indicating whether the test accepts that native writes survive each power cut.</summary>
+    /// <remarks>
+    /// A power cut can't affect what SQLite, another native library or a memory-mapped file writes. By default, a test
+    /// fails if it cuts the power of a machine that has such a file.
+    /// </remarks>
+    public bool TrustsNativeWrites { get; init; }
+
     /// <summary>Gets a value indicating whether the machine uses the static fields of the test.</summary>
     /// <remarks>
     /// By default, each start of the program has its own static fields. Shared fields keep their values across restarts

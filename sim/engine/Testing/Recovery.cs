@@ -4,9 +4,9 @@ using Vigil.Sim.Testing;
 namespace Vigil.Sim.Engine;
 
 /// <summary>Says whether a test that failed after a wait for recovery passes after a much longer wait.</summary>
-/// <param name="IsRecovered">Whether the test passed.</param>
+/// <param name="HasPassed">Whether the test passed.</param>
 /// <param name="ExtraTime">The extra time with which it passed, or the longest with which it failed.</param>
-internal sealed record Recovery(bool IsRecovered, TimeSpan ExtraTime)
+internal sealed record Recovery(bool HasPassed, TimeSpan ExtraTime)
 {
     /// <summary>The factor by which the longer executions may exceed the limit of steps.</summary>
     private const int StepFactor = 10;
@@ -14,6 +14,9 @@ internal sealed record Recovery(bool IsRecovered, TimeSpan ExtraTime)
     /// <summary>These exceed keep-alive pings, gRPC's longest backoff, and the retransmissions of TCP.</summary>
     private static readonly TimeSpan[] ExtraTimes =
         [TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(7), TimeSpan.FromMinutes(31)];
+
+    /// <summary>Whether the recovery is only a warning. A client that waits for TCP to give up fails.</summary>
+    public bool IsRecovered => HasPassed && ExtraTime < ExtraTimes[^1];
 
     /// <summary>Repeats a failing execution with longer waits. Returns null if its failure followed no wait.</summary>
     public static Recovery? Of(TestReport report, Func<SimWorld, Task> test, TestBounds bounds)
@@ -34,7 +37,7 @@ internal sealed record Recovery(bool IsRecovered, TimeSpan ExtraTime)
             var again = TestExecution.Run(test, new ReplayChooser(report.Choices, isStrict: false), longer);
             if (again.Broken is null)
             {
-                return new Recovery(IsRecovered: true, time);
+                return new Recovery(HasPassed: true, time);
             }
 
             if (again.FailedAfterWait == 0)
@@ -43,7 +46,7 @@ internal sealed record Recovery(bool IsRecovered, TimeSpan ExtraTime)
                 break;
             }
 
-            longest = new Recovery(IsRecovered: false, time);
+            longest = new Recovery(HasPassed: false, time);
         }
 
         return longest;
@@ -53,9 +56,9 @@ internal sealed record Recovery(bool IsRecovered, TimeSpan ExtraTime)
     public override string ToString()
     {
         var time = string.Create(CultureInfo.InvariantCulture, $"{ExtraTime.TotalMinutes:0} min");
-        return IsRecovered
+        return HasPassed
             ? $"after some faults, the clients recover only within {time} after the time to settle; "
-                + "shorten their timeouts or keep-alive pings, or set a longer time to settle"
+                + "shorten their timeouts or keep-alive pings, or accept that with a longer SettleSeconds"
             : $"the test also fails if the clients get {time} more to recover";
     }
 }

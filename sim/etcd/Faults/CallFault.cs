@@ -42,6 +42,16 @@ internal sealed record CallFault(
         OfMember("a lagging member", EtcdFaults.LaggingMember),
         OfMember("a quorum loss", EtcdFaults.QuorumLoss),
         OfMember("a restore", EtcdFaults.Restore),
+        new("a crash", EtcdFaults.CrashAnywhere, InHandler, static one => one.CrashInHandlerAsync()),
+        new("a pause", EtcdFaults.Pause, InHandler, static one => one.PauseAsync()) { Needs = HasLease },
+        new("a deleted key", EtcdFaults.Operator, AfterResponse, static one => one.DeleteKeyAsync())
+        {
+            Needs = static client => client.Keys.Count > 0,
+        },
+        new("a revoked lease", EtcdFaults.Operator, AfterResponse, static one => one.RevokeAsync())
+        {
+            Needs = HasLease,
+        },
     ];
 
     /// <summary>The names of <see cref="All"/>.</summary>
@@ -50,11 +60,13 @@ internal sealed record CallFault(
     /// <summary>Whether the fault can overlap other faults.</summary>
     /// <remarks>
     /// Faults of members would interfere with each other. A clock jump during another fault would fail each check that
-    /// compares the clocks of two machines.
+    /// compares the clocks of two machines. Only an aimed fault begins in a handler.
     /// </remarks>
-    public bool Combines => !IsOfMember && Enabled != EtcdFaults.ClockJump;
+    public bool Combines => !IsOfMember && Enabled != EtcdFaults.ClockJump && Moments != InHandler;
 
     private bool IsOfMember { get; init; }
+
+    private Func<ClientView, bool>? Needs { get; init; }
 
     /// <summary>Returns whether the fault can begin at a message.</summary>
     /// <param name="message">The message.</param>
@@ -67,13 +79,16 @@ internal sealed record CallFault(
             & ~(message.Client.Leases is [] ? EtcdFaults.LeaseExpiry : EtcdFaults.None);
         var isSpared = message.MayLoseOutcome && !IsOfMember && !flags.HasFlag(EtcdFaults.Crash)
             && (allowed & (EtcdFaults.LostResponse | EtcdFaults.CrashAnywhere)) == 0;
-        var needsProgram = (Enabled & (EtcdFaults.Crash | EtcdFaults.Pause | EtcdFaults.Stop)) != 0;
+        var needsProgram = (Enabled & (EtcdFaults.CrashAnywhere | EtcdFaults.Pause | EtcdFaults.Stop)) != 0;
 
         // An established watch has no further request that a member's fault could precede.
         var isWatching = message is { Moment: AfterResponse, Call.Method: EtcdMessages.WatchMethod };
         return flags != EtcdFaults.None && !isSpared && (!needsProgram || message.Client.IsAtWork)
-            && (Moments.HasFlag(message.Moment) || (IsOfMember && isWatching));
+            && (Moments.HasFlag(message.Moment) || (IsOfMember && isWatching))
+            && Needs?.Invoke(message.Client) != false;
     }
+
+    private static bool HasLease(ClientView client) => client.Leases.Count > 0;
 
     private static Task Reset(CallInjection injection)
     {

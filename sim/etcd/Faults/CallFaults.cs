@@ -15,6 +15,9 @@ internal sealed class CallFaults(FaultContext context, FaultAiming aiming)
     /// <summary>The time in which a second fault can hit the recovery from the aimed fault.</summary>
     private static readonly TimeSpan RecoveryTime = TimeSpan.FromSeconds(10);
 
+    /// <summary>A client that is idle for longer has finished handling its last message.</summary>
+    private static readonly TimeSpan MaxHandlerWait = TimeSpan.FromSeconds(2);
+
     private readonly List<Task> _running = [];
     private List<CallFault> _faults = [.. CallFault.All.Where(static fault => fault.Combines)];
     private int _messagesPerFault;
@@ -81,6 +84,11 @@ internal sealed class CallFaults(FaultContext context, FaultAiming aiming)
             return;
         }
 
+        if (message.Moment == MessageMoment.AfterResponse)
+        {
+            FollowHandler(message);
+        }
+
         var fitting = CallFault.All.Index().Where(fault => fault.Item.Fits(message, context.Aimable))
             .Aggregate(0UL, static (bits, fault) => bits | (1UL << fault.Index));
         if (fitting != 0)
@@ -89,12 +97,30 @@ internal sealed class CallFaults(FaultContext context, FaultAiming aiming)
             context.Calls.Expectations.CountFault();
         }
 
-        if (aiming.IsAimedAt(name, fitting) && aiming.Fault is { } index)
+        if (aiming.RecordAndTryHit(name, fitting) && aiming.Fault is { } index)
         {
             context.IsLong = aiming.IsInRound("aim.long", static round => round != 1);
             var injected = Begin(CallFault.All[index], message);
             Aimed = context.World.Test.Spawn(Site, () => FollowAsync(CallFault.All[index], injected));
         }
+    }
+
+    /// <summary>Treats each following step of the client as a moment of the message.</summary>
+    private void FollowHandler(CallMessage message)
+    {
+        var (scheduler, process) = (context.World.Scheduler, message.Client.Machine.Process);
+        var (step, last) = (0, scheduler.Now);
+        process.OnWork = () =>
+        {
+            if (context.Calls.OnMessage != Aim || scheduler.Now - last > MaxHandlerWait)
+            {
+                process.OnWork = null;
+                return;
+            }
+
+            last = scheduler.Now;
+            Aim(message with { Moment = MessageMoment.InHandler, Step = ++step });
+        };
     }
 
     /// <summary>Waits for the aimed fault. In its last round, random faults can hit the recovery.</summary>
@@ -126,9 +152,14 @@ internal sealed class CallFaults(FaultContext context, FaultAiming aiming)
     {
         var site = $"{Site}{_running.Count}";
         message.Pipe?.Hold();
+
+        // The handler must take no further step before the fault begins.
+        var held = message.Moment == MessageMoment.InHandler ? message.Client.Machine.Process : null;
+        held?.Pause();
         _running.Add(context.World.Test.Spawn(Site, async () =>
         {
-            if (message.Pipe is null)
+            held?.Resume();
+            if (message.Moment == MessageMoment.AfterResponse)
             {
                 await context.World.Delay(TimeSpan.FromMilliseconds(context.Choose($"{site}.after", 1, 1, 30)));
             }

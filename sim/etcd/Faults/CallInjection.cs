@@ -1,3 +1,4 @@
+using Vigil.Model;
 using Vigil.Sim.Engine;
 using Vigil.Sim.Testing;
 
@@ -24,6 +25,33 @@ internal sealed class CallInjection(FaultContext context, CallMessage message, s
 
     /// <summary>Kills the client, and starts it again.</summary>
     public Task CrashAsync() => StrikeProgramAsync(Disturbances.Restart);
+
+    /// <summary>Kills the client between two steps of its code. The store usually stays as it is then.</summary>
+    public Task CrashInHandlerAsync()
+    {
+        if (!context.IsLong)
+        {
+            return CrashAsync();
+        }
+
+        context.EndScript();
+        return context.StrikeAsync(Disturbances.Restart, Client, () => context.OutageAsync(site));
+    }
+
+    /// <summary>Deletes a key that the client has written.</summary>
+    public Task DeleteKeyAsync()
+    {
+        var key = context.Choose($"{site}.key", Client.Keys.ToList());
+        context.Log(StoreHistory.TraceName, $"an operator deletes {key}, which {Client.Name} has written");
+        return context.Servers.WriteIfSpaceAsync([new DeleteRangeRequest(KeyRange.Of(key))]);
+    }
+
+    /// <summary>Revokes the client's latest lease.</summary>
+    public Task RevokeAsync()
+    {
+        context.Log(StoreHistory.TraceName, $"an operator revokes lease {Client.Leases[^1]:x} of {Client.Name}");
+        return context.Servers.RevokeAsync(Client.Leases[^1]);
+    }
 
     /// <summary>Pauses the client.</summary>
     public Task PauseAsync() => StrikeProgramAsync(Disturbances.Pause);

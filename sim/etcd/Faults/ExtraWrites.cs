@@ -11,7 +11,7 @@ internal sealed class ExtraWrites(FaultContext context, ScriptData data)
     private const int FirstValue = 100;
 
     /// <summary>More than the 64 KiB window of an HTTP/2 stream.</summary>
-    private const int LargeValueLength = 70_000;
+    private static readonly string LargeValue = new('9', 70_000);
 
     private bool _hasBurst;
 
@@ -54,5 +54,5 @@ internal sealed class ExtraWrites(FaultContext context, ScriptData data)
 
     private string ChooseBoundaryValue(string site) => data.Values is not null
         ? NextValue()
-        : context.Choose($"{site}.boundary-value", "0", "", "", new string('9', LargeValueLength));
+        : context.Choose($"{site}.boundary-value", "0", "", "", LargeValue);
 }

@@ -37,6 +37,9 @@ internal sealed class FaultContext(
     /// <summary>The keys and values of a generated script; null for any other script.</summary>
     public ScriptData? Data { get; init; }
 
+    /// <inheritdoc cref="EtcdScript.NeverRan"/>
+    public string? NeverRan { get; init; }
+
     /// <summary>The faults that the search can aim, with any number of members that the test allows.</summary>
     public EtcdFaults Aimable { get; init; }
 
@@ -163,6 +166,9 @@ internal sealed class FaultContext(
     public Task WriteSomeAsync(string site) => WriteAsync(world.Aiming is { IsSampled: false }
         ? Choose($"{site}.writes", 1, 2, MaxSteps, int.MaxValue)
         : 1 + world.Fault($"{site}.writes", MaxSteps));
+
+    /// <summary>Drops the remaining steps of a generated script, so that no later write hides any damage.</summary>
+    public void EndScript() => Position = Data is null ? Position : steps.Count;
 
     /// <summary>Runs the next steps, after the steps that other faults have taken.</summary>
     public Task WriteAsync(int count)

@@ -68,6 +68,11 @@ internal sealed class ScriptRun(FaultContext context)
             }
         }
 
+        if (context.NeverRan is { } expectation)
+        {
+            context.World.Tally.Expected.Add(expectation, 1);
+        }
+
         await responses.StopAsync();
         await (messages?.StopAsync() ?? Task.CompletedTask);
     }

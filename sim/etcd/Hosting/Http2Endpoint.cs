@@ -1,4 +1,5 @@
 using System.Net;
+using System.Reflection;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -8,6 +9,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using Vigil.Server.Hosting.Http2;
 using Vigil.Sim.Engine;
+using Vigil.Sim.RaceFinder;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Etcd;
@@ -67,7 +69,23 @@ internal sealed class Http2Endpoint(SimWorld world, MachineProcess process) : IH
         var sockets = Options.Create(new SocketTransportOptions { UnsafePreferInlineScheduling = true });
         var loggers = NullLoggerFactory.Instance;
         var server = new KestrelServer(Options.Create(options), new SocketTransportFactory(sockets, loggers), loggers);
+        SkipHeartbeat(server);
         return server.StartAsync(this, CancellationToken.None);
+    }
+
+    /// <summary>
+    /// Kestrel's heartbeat wakes a thread each virtual second, only to check timeouts that this port doesn't have. One
+    /// beat sets the date of responses. If Kestrel's internals change, the heartbeat runs as usual.
+    /// </summary>
+    private static void SkipHeartbeat(KestrelServer server)
+    {
+        const BindingFlags Private = BindingFlags.Instance | BindingFlags.NonPublic;
+        var inner = typeof(KestrelServer).GetField("_innerKestrelServer", Private)?.GetValue(server);
+        if (inner?.Get("ServiceContext") is { } context && context.Get("Heartbeat") is { } heartbeat)
+        {
+            heartbeat.Call("OnHeartbeat");
+            context.Call("set_Heartbeat", [null]);
+        }
     }
 
     private Connection ConnectionOf(ConnectionInfo tcp)

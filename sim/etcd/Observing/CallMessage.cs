@@ -17,6 +17,9 @@ internal enum MessageMoment
 
     /// <summary>A response or an event has arrived, and the client begins to process it.</summary>
     AfterResponse = 4,
+
+    /// <summary>The client's code has taken a step since a response or an event arrived.</summary>
+    InHandler = 8,
 }
 
 /// <summary>A message of a client's call, at which a fault can begin.</summary>
@@ -28,8 +31,14 @@ internal enum MessageMoment
 internal sealed partial record CallMessage(
     ClientView Client, Exchange Call, MessageMoment Moment, Frame Request, Frame Frame)
 {
+    /// <summary>This step of a handler and all later steps share a name.</summary>
+    private const int MaxNamedStep = 3;
+
+    /// <summary>The number of the handler's step, from 1; 0 at any other moment.</summary>
+    public int Step { get; init; }
+
     /// <summary>Whether a fault that begins here can hide the outcome of a write from the client.</summary>
-    public bool MayLoseOutcome => Moment != MessageMoment.AfterResponse && !EtcdMessages.OnlyReads(Call.Method);
+    public bool MayLoseOutcome => Pipe is not null && !EtcdMessages.OnlyReads(Call.Method);
 
     /// <summary>The pipe that can hold the message back; null if the message has arrived.</summary>
     public Pipe? Pipe => Moment switch
@@ -49,6 +58,8 @@ internal sealed partial record CallMessage(
         {
             WatchRequest { CreateRequest: { } watch } => $"watch {NameOf(watch.Key, prefix)}",
             WatchResponse { Created: true } => "a new watch",
+            WatchResponse { Events: [var first, var second, ..] }
+                when Step > 0 && first.Kv.ModRevision == second.Kv.ModRevision => "several events of one revision",
             WatchResponse { Events: [var first, ..] } => $"an event of {NameOf(first.Kv.Key, prefix).Split('/')[0]}",
             _ when isWatch => null,
             RangeRequest range => $"{(range.CountOnly ? "count" : "read")} {NameOf(range.Key, prefix)}",
@@ -57,7 +68,13 @@ internal sealed partial record CallMessage(
             TxnRequest txn => $"txn {(txn.Success is [var first, ..] ? NameOf(first, prefix) : "without operations")}",
             _ => Call.Method[(Call.Method.LastIndexOf('/') + 1)..],
         };
-        var moment = isRequest ? "before" : Moment == MessageMoment.BeforeResponse ? "during" : "after";
+        var moment = Moment switch
+        {
+            MessageMoment.BeforeRequest => "before",
+            MessageMoment.BeforeResponse => "during",
+            MessageMoment.AfterResponse => "after",
+            _ => $"in step {Math.Min(Step, MaxNamedStep)} after",
+        };
         return name is null ? null : $"{moment} {name}";
     }
 

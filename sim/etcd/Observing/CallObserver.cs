@@ -238,6 +238,14 @@ internal sealed class CallObserver
             client.Leases.Add(grant.ID);
         }
 
+        var puts = (request, response) switch
+        {
+            (TxnRequest txn, TxnResponse result) =>
+                (result.Succeeded ? txn.Success : txn.Failure).Select(static op => op.RequestPut).OfType<PutRequest>(),
+            (PutRequest put, PutResponse) => [put],
+            _ => [],
+        };
+        client.Keys.UnionWith(puts.Select(static put => Harness.ModelMapping.FromApi(put.Key)));
         if (response is LeaseGrantResponse or LockResponse or CampaignResponse
             || EtcdMessages.WrittenRevision(response) is not null)
         {

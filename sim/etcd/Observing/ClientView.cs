@@ -33,6 +33,9 @@ internal sealed class ClientView(SimMachine machine)
     /// <summary>The IDs of the leases that the client was granted.</summary>
     public List<long> Leases { get; } = [];
 
+    /// <summary>The keys that the client has put.</summary>
+    public SortedSet<Blob> Keys { get; } = [];
+
     /// <summary>The watch streams. Closed streams are removed when the next stream opens.</summary>
     public List<WatchObserver> Streams { get; } = [];
 

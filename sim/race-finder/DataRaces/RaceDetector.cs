@@ -1,3 +1,5 @@
+using Vigil.Sim.Engine;
+
 namespace Vigil.Sim.RaceFinder;
 
 /// <summary>Finds the data races of one execution.</summary>
@@ -21,7 +23,7 @@ internal sealed class RaceDetector
     {
         foreach (var other in _stopped)
         {
-            if (ReferenceEquals(other.Owner, owner) && other.Use.RacesWith(use))
+            if (ReferenceEquals(other.Owner, owner) && other.Use.RacesWith(use) && other.CanContinue)
             {
                 OnRace(new DataRace(other.Use, use));
             }
@@ -29,9 +31,9 @@ internal sealed class RaceDetector
     }
 
     /// <summary>Registers a thread that is stopped before a use, until <see cref="Remove"/>.</summary>
-    public Stopped Stop(object? owner, SharedUse use)
+    public Stopped Stop(object? owner, SharedUse use, SimProcess? process)
     {
-        var stopped = new Stopped(owner, use);
+        var stopped = new Stopped(owner, use, process);
         _stopped.Add(stopped);
         return stopped;
     }
@@ -43,10 +45,13 @@ internal sealed class RaceDetector
     /// A thread that is stopped before a use. Compared by reference, because owners may define an equality of their
     /// own.
     /// </summary>
-    internal sealed class Stopped(object? owner, SharedUse use)
+    internal sealed class Stopped(object? owner, SharedUse use, SimProcess? process)
     {
         public object? Owner => owner;
 
         public SharedUse Use => use;
+
+        /// <summary>False once the thread's process has been killed.</summary>
+        public bool CanContinue => process?.IsAlive != false;
     }
 }

@@ -12,7 +12,8 @@ namespace Vigil.Sim.RaceFinder;
 /// </remarks>
 /// <param name="scheduler">The scheduler of one execution.</param>
 /// <param name="sites">Receives the places.</param>
-internal sealed class SharingDetector(Scheduler scheduler, SharedSites sites) : IStepObserver
+/// <param name="maxPause">The longest time for which a thread can stay paused.</param>
+internal sealed class SharingDetector(Scheduler scheduler, SharedSites sites, TimeSpan maxPause) : IStepObserver
 {
     /// <summary>The number of uses that are remembered for each field.</summary>
     private const int Remembered = 32;
@@ -35,7 +36,7 @@ internal sealed class SharingDetector(Scheduler scheduler, SharedSites sites) : 
     /// <inheritdoc/>
     public void Began(Step step)
     {
-        if ((scheduler.Now - _now).TotalMilliseconds > SwitchPoints.MaxPaused)
+        if (scheduler.Now - _now > maxPause)
         {
             _latest.Clear();
         }
@@ -48,7 +49,7 @@ internal sealed class SharingDetector(Scheduler scheduler, SharedSites sites) : 
     /// <inheritdoc/>
     public void Using(object? owner, SharedUse use, string what)
     {
-        if (scheduler.HasEnabled && use.Owner != CodeOwner.Infrastructure)
+        if (scheduler.HasEnabled ? use.Owner != CodeOwner.Infrastructure : use.IsOwn && scheduler.IsDueWithin(maxPause))
         {
             sites.AddCandidate(use);
         }

@@ -23,6 +23,12 @@ internal sealed class MachineDisk(SimMachine machine, string folder, DateTimeOff
     /// <summary>The times of writes by the machine's clock that the real files don't have yet, by name.</summary>
     private readonly Dictionary<string, DateTime> _writeTimes = new(StringComparer.Ordinal);
 
+    /// <summary>The files that the test or a mount has provided.</summary>
+    private readonly HashSet<string> _provided = new(StringComparer.Ordinal);
+
+    /// <summary>The first file that is known to be written past .NET's calls; null for none.</summary>
+    public string? NativeFile { get; set; }
+
     /// <summary>The absolute paths that are in the folder.</summary>
     public Mounts Mounts { get; } = new(machine.Options, folder);
 
@@ -57,6 +63,9 @@ internal sealed class MachineDisk(SimMachine machine, string folder, DateTimeOff
         return Image.Has(name) ? Image.Find(name) : null;
     }
 
+    /// <summary>Called before the machine's program starts for the first time.</summary>
+    public void NoteProvidedFiles() => _provided.UnionWith(ListFiles());
+
     /// <summary>Makes old changes durable. Called before each change.</summary>
     public void WriteBack() => _cache?.WriteBack(machine.Process.Scheduler.Now);
 
@@ -83,6 +92,7 @@ internal sealed class MachineDisk(SimMachine machine, string folder, DateTimeOff
     public void Forget(string name)
     {
         _writeTimes.Remove(name);
+        _provided.Add(name);
         if (Image.Has(name))
         {
             Image.SyncNames(Image.Find(name));
@@ -112,11 +122,12 @@ internal sealed class MachineDisk(SimMachine machine, string folder, DateTimeOff
         var before = Image.Names.ToDictionary(static name => name, name => SystemFiles.Read(PathOf(name)));
         foreach (var (name, bytes) in before.Where(one => !Image.Find(one.Key).Bytes.SequenceEqual(one.Value)))
         {
-            ControlledThreads.Note(
-                "files that are mapped or written by native code: a simulated power loss does not affect them");
+            NativeFile ??= name;
             Adopt(name, bytes);
         }
 
+        NativeFile ??= ListFiles().Except(_provided).Except(Image.Names).Order(StringComparer.Ordinal).FirstOrDefault();
+        var unsynced = Image.PossibleNames.ToDictionary(static name => name, Image.UnsyncedChangeOf);
         Image.Crash(choices, _cache);
         foreach (var name in before.Keys.Union(Image.Names))
         {
@@ -124,14 +135,32 @@ internal sealed class MachineDisk(SimMachine machine, string folder, DateTimeOff
             if (old is null || left is null || !old.SequenceEqual(left))
             {
                 Replace(new FileInfo(PathOf(name)), left);
-                tell(left is null ? $"{name} is lost"
+                var loss = left is null ? $"{name} is lost"
                     : old is null ? $"{name} is back"
                     : string.Create(
                         CultureInfo.InvariantCulture,
-                        $"{name} is damaged after {old.CommonPrefixLength(left):n0} of {old.Length:n0} bytes"));
+                        $"{name} is damaged after {old.CommonPrefixLength(left):n0} of {old.Length:n0} bytes");
+                tell($"{loss}, because {Explain(unsynced.GetValueOrDefault(name))}");
             }
         }
     }
+
+    /// <summary>Names the operation that wasn't synced, and says how to sync it.</summary>
+    private static string Explain((string? From, string? To)? change) => change switch
+    {
+        (not null, null) => "its deletion wasn't synced; afterward, create a file and call Flush(true) on it",
+        ({ } from, { } to) => $"the rename of {from} to {to} wasn't synced; afterward, open {to} and call Flush(true)",
+        (null, not null) => "its creation wasn't synced; call Flush(true) before you close it",
+        _ => "a write wasn't synced; call Flush(true) after the write",
+    };
+
+    private IEnumerable<string> ListFiles() => new DirectoryInfo(folder)
+        .EnumerateFiles("*", new EnumerationOptions
+        {
+            RecurseSubdirectories = true,
+            AttributesToSkip = FileAttributes.ReparsePoint,
+        })
+        .Select(file => NameOf(file.FullName)).OfType<string>();
 
     /// <summary>The file is a new one, because threads of the killed process may have mapped the old one.</summary>
     private static void Replace(FileInfo file, byte[]? bytes)

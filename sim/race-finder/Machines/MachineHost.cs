@@ -66,6 +66,13 @@ internal sealed class MachineHost : IProgramHost, IDisposable
     /// <summary>The process of the machine whose code runs; null for the test and the network.</summary>
     public MachineState? Current { get; private set; }
 
+    /// <summary>The processes so far, with the tasks of their functions.</summary>
+    public IEnumerable<(SimProcess Process, Task? Main)> Programs =>
+        _states.Select(static state => (state.Key, state.Value.Main));
+
+    /// <summary>Whether the current step has accessed memory in the user's code.</summary>
+    public bool HasRunOwnCode { get; set; }
+
     /// <summary>Called in the first step.</summary>
     public void Attach(SimWorld world)
     {
@@ -112,6 +119,12 @@ internal sealed class MachineHost : IProgramHost, IDisposable
     /// <summary>Called at the end of each step, on its thread.</summary>
     public void AfterStep(ControlledThread me)
     {
+        if (HasRunOwnCode)
+        {
+            HasRunOwnCode = false;
+            _scheduler.Scheduler.Current?.Process.OnWork?.Invoke();
+        }
+
         while (_justKilled.TryDequeue(out var process))
         {
             _threads.Add(me, process);
@@ -200,6 +213,11 @@ internal sealed class MachineHost : IProgramHost, IDisposable
         ControlledThread.RunInside(() =>
         {
             var state = _states[process] = new MachineState(machine, Files.DiskOf(machine));
+            if (machine.Restarts == 0)
+            {
+                state.Disk.NoteProvidedFiles();
+            }
+
             _suspended[state] = new Ambient(default, FolderOf(machine), ExitCode: 0);
             foreach (var one in World.Machines)
             {
@@ -272,8 +290,18 @@ internal sealed class MachineHost : IProgramHost, IDisposable
     });
 
     /// <inheritdoc/>
-    public void CrashDisk(SimMachine machine) => ControlledThread.RunInside(() => Files.DiskOf(machine).Crash(
-        _scheduler.Scheduler.Choices, loss => World.Log(machine.Name, Mounts.RestorePaths(loss))));
+    public void CrashDisk(SimMachine machine) => ControlledThread.RunInside(() =>
+    {
+        var disk = Files.DiskOf(machine);
+        disk.Crash(_scheduler.Scheduler.Choices, loss => World.Log(machine.Name, Mounts.RestorePaths(loss)));
+        if (disk.NativeFile is { } file && !machine.Options.TrustsNativeWrites)
+        {
+            World.Tally.Expected.Add(
+                $"a power cut of {machine.Name} can't affect {Mounts.RestorePaths(file)}, which is mapped or written "
+                    + "by native code; inject no power cuts, or accept that with MachineOptions.TrustsNativeWrites",
+                0);
+        }
+    });
 
     /// <inheritdoc/>
     public void HaltIfKilled()

@@ -7,11 +7,13 @@ namespace Vigil.Sim.RaceFinder;
 /// Tells what machines do besides messages and files: requests, database commands, pauses of their threads, and tasks
 /// that overtake each other. Their steps would be too many.
 /// </summary>
+/// <param name="scheduler">The scheduler of the execution.</param>
 /// <param name="tell">Called with the machine and the text of each line.</param>
-internal sealed class MachineNarrator(Action<string, string> tell) : IStepObserver
+internal sealed class MachineNarrator(Scheduler scheduler, Action<string, string> tell) : IStepObserver
 {
     /// <summary>The tasks of the user's code that have not started, in the order in which they were queued.</summary>
     private readonly List<(object Task, string Machine, MethodInfo Code)> _queued = [];
+    private readonly OrderedDictionary<Task, SimProcess> _tasks = new(ReferenceEqualityComparer.Instance);
     private string _machine = "";
 
     /// <summary>The packages that are instrumented for it.</summary>
@@ -29,7 +31,8 @@ internal sealed class MachineNarrator(Action<string, string> tell) : IStepObserv
 
         if (_queued.FindIndex(one => one.Task == step.State) is var place and >= 0)
         {
-            var (_, machine, code) = _queued[place];
+            var (task, machine, code) = _queued[place];
+            _tasks.TryAdd((Task)task, step.Lane.Process);
             _queued.RemoveAt(place);
             if (_queued.Take(place).Any(earlier => earlier.Machine == machine && earlier.Code == code))
             {
@@ -76,4 +79,41 @@ internal sealed class MachineNarrator(Action<string, string> tell) : IStepObserv
             tell(_machine, $"{TraceLine.Paused}before {UserStack.DescribePause(wakeup)}");
         }
     }
+
+    /// <summary>Called when the task of an async method is about to resume.</summary>
+    public int Resuming(object task)
+    {
+        if (IsOwn(WaitDescription.MachineOf(task)) && scheduler.Current is { } lane)
+        {
+            _tasks.TryAdd((Task)task, lane.Process);
+        }
+
+        return Controller.Passes;
+    }
+
+    /// <inheritdoc/>
+    /// <remarks>Tells where the user's tasks wait. The message of a hang has the wait of the test itself.</remarks>
+    public void Over(bool isComplete)
+    {
+        foreach (var (process, main) in ControlledThreads.Machines?.Programs ?? [])
+        {
+            _tasks.TryAdd(main ?? Task.CompletedTask, process);
+        }
+
+        var waiting = _tasks.Select(static one => (Task: Narrator.ResultOf(one.Key) ?? one.Key, Process: one.Value))
+            .Where(static one => !one.Task.IsCompleted && one.Process.IsAlive)
+            .Select(static one => (one.Task, one.Process, Chain: WaitDescription.ChainOf(one.Task).ToList())).ToList();
+        var awaited = waiting.SelectMany(static one => one.Chain.Skip(1))
+            .Concat(WaitDescription.ChainOf(ControlledThreads.TestBody)).ToHashSet(ReferenceEqualityComparer.Instance);
+        foreach (var (machine, wait) in waiting
+            .Where(one => !awaited.Contains(one.Task) && one.Chain.Select(WaitDescription.MachineOf).Any(IsOwn))
+            .Select(static one => (one.Process.Name, WaitDescription.Describe(one.Task, NameIfOwn))).Distinct())
+        {
+            tell(machine, Narrator.Still + wait);
+        }
+    }
+
+    private static bool IsOwn(object? method) => method is not null && TestLoadContext.IsOwn(method.GetType().Assembly);
+
+    private static string NameIfOwn(object method) => IsOwn(method) ? SourceLines.OfStateMachine(method) : "";
 }

@@ -32,6 +32,11 @@ internal static class SqliteFiles
         }
 
         var location = disk.Mounts.Locate(path);
+        if (!isReadOnly && disk.NameOf(location) is { } onDisk)
+        {
+            disk.NativeFile ??= onDisk;
+        }
+
         var segments = location.Split('/').Select(Uri.EscapeDataString);
         return location == path ? name : isUri ? $"{Scheme}{string.Join('/', segments)}{query}" : location;
     }

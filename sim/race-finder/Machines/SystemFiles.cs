@@ -53,6 +53,12 @@ internal static unsafe partial class SystemFiles
     /// <summary>Releases the locks on all open files in a folder.</summary>
     public static void UnlockAllIn(string folder)
     {
+        // Most folders have only the machine's temporary folder, and resolving each descriptor is slow.
+        if (!Directory.EnumerateFileSystemEntries(folder, "*", SearchOption.AllDirectories).Skip(1).Any())
+        {
+            return;
+        }
+
         foreach (var entry in Directory.GetFileSystemEntries(Descriptors))
         {
             var file = int.Parse(Path.GetFileName(entry), CultureInfo.InvariantCulture);

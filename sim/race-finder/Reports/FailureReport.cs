@@ -29,8 +29,10 @@ internal static class FailureReport
         var message = failure.Report?.Broken is { } broken ? MessageOf(broken) : failure.Message;
         var lines =
             failure.Lines.ToLookup(static line => line.What.StartsWith(Narrator.Still, StringComparison.Ordinal));
-        message += string.Concat(
-            lines[true].Select(static line => $"\n   {line.Who} {line.What[Narrator.Still.Length..]}"));
+        var waits = lines[true].Select(static line => $"{line.Who} {line.What[Narrator.Still.Length..]}").ToList();
+        var isHang = ControlledThreads.Machines is null
+            || failure.Report?.Broken?.Key is Broken.Deadlock or Broken.StepLimit;
+        message += isHang ? string.Concat(waits.Select(static wait => $"\n   {wait}")) : "";
         failure = failure with { Lines = [.. lines[false].Select(line => WithoutName(line, place.Name))] };
         var deciding = Deciding(failure, cause is { IsDecisive: true } ? cause.To.Choices : place.DecidedAfter);
         var isCauseKnown = isMinimal || !deciding.Exists(i => failure.Lines[i].IsOfSearch);
@@ -49,7 +51,8 @@ internal static class FailureReport
         var details = $"{message}\n{stack}\n{scenario}".TrimEnd()
             + (output.Length > 0 ? $"\n\noutput:\n{output}" : "");
         var text = Section(isRace ? "RACE" : "BROKEN", $"{message}\n{stack}") + Section("output", EndOf(output))
-            + Section("scenario", scenario) + Story(failure, deciding, isCauseKnown) + failure.Notes;
+            + Section("scenario", scenario) + Story(failure, deciding, isCauseKnown)
+            + Section("waiting", isHang ? "" : string.Join('\n', waits.Take(MaxOutputLines))) + failure.Notes;
         return new WorkerFailure(message, failure.Seed, failure.FollowsFromSeed, text, schedule.Write(), schedule.Hash)
         {
             StackTrace = stack,

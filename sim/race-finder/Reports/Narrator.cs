@@ -213,7 +213,7 @@ internal sealed class Narrator(Scheduler scheduler, Action<string, string> tell)
     }
 
     /// <summary>The task of the async method that a work item has started; null for none.</summary>
-    private static Task? ResultOf(object? item) =>
+    public static Task? ResultOf(object? item) =>
         item is Task { IsCompletedSuccessfully: true } task && WaitDescription.MachineOf(task) is null
             ? task.GetType().GetProperty(nameof(Task<>.Result))?.GetValue(task) as Task
             : null;

@@ -137,10 +137,11 @@ internal sealed class Escalation(ExecutionPlan basis)
         return stage switch
         {
             Stage.Sites => (
-                plan with { Focus = DrawSites(chance), PausesTakeTime = Draw(chance, 3) == 0 },
+                WithLongPauses(plan with { Focus = DrawSites(chance), PausesTakeTime = Draw(chance, 3) == 0 }),
                 new PausingChooser(seed)),
             Stage.Discovery => (
-                plan with { Sites = _sites, Focus = DrawCandidates(chance).Concat(DrawSites(chance)).ToHashSet() },
+                WithLongPauses(
+                    plan with { Sites = _sites, Focus = DrawCandidates(chance).Concat(DrawSites(chance)).ToHashSet() }),
                 new PausingChooser(seed)),
             Stage.Locks => (plan with { Locks = true }, new PausingChooser(seed)),
             Stage.Stall => (plan with { StallSteps = _steps }, new RandomWalk(seed)),
@@ -148,6 +149,10 @@ internal sealed class Escalation(ExecutionPlan basis)
             _ when Draw(chance, 2) == 0 => (plan, new PctChooser(seed, depth: 3, _steps, isFair: true)),
             _ => (plan with { MovesWork = true }, new RandomWalk(seed)),
         };
+
+        // On machines, each message is a timer, and faults pause whole processes.
+        ExecutionPlan WithLongPauses(ExecutionPlan one) =>
+            one with { PausesOutlastTimers = !one.PausesTakeTime && !one.HasMachines && Draw(chance, 2) == 0 };
     }
 
     /// <summary>Learns from an execution that has passed.</summary>

@@ -54,6 +54,11 @@ internal sealed class PausingChooser : IChooser
             return 0;
         }
 
+        if (site == LongPauses.Site)
+        {
+            return Math.Min(1, Draw(4));
+        }
+
         var isStop = Chance.IsStop(site);
         if (!isStop && !SharedUse.IsSite(site) && site != DelayedAnswer.Site)
         {

@@ -22,7 +22,7 @@ internal sealed class TestExploration(WorkerRequest request, SearchedTest test, 
     private static readonly TimeSpan BetweenProgress = TimeSpan.FromMilliseconds(50);
 
     private PairSearch? _pairs;
-    private bool _isOutOfTime;
+    private string? _untried;
     private long _told = TimeProvider.System.GetTimestamp();
 
     /// <summary>Searches the test, until it fails or the budget is spent.</summary>
@@ -116,7 +116,7 @@ internal sealed class TestExploration(WorkerRequest request, SearchedTest test, 
             Advice = [.. result.Faults.Advice.All.Keys, .. test.Operations.Advice],
             Races = [.. test.Races.Where(static race => race.Value).Select(static race => race.Key)],
             Warnings = [.. test.Races.Where(static race => !race.Value).Select(static race => race.Key)],
-            Untried = _isOutOfTime ? escalation?.Untried : null,
+            Untried = _untried,
             FirstUse =
             [
                 .. ofFirstUse.All.Where(site => !request.HasMachines && escalation?.Sites.Contains(site.Use) == false)
@@ -218,21 +218,24 @@ internal sealed class TestExploration(WorkerRequest request, SearchedTest test, 
 
     /// <summary>Runs the pairs on a budget of their own, so that they take nothing from the later search.</summary>
     /// <returns>False if an execution failed.</returns>
-    private static bool RunPairs(PairSearch pairs, SimulationOptions options, SearchTally tally)
+    private bool RunPairs(PairSearch pairs, SimulationOptions options, SearchTally tally)
     {
         var isOutOfTime = FailureAnalysis.After(options.Time / 2 ?? TimeSpan.MaxValue);
+        var effort = new SearchEffort(SearchEffort.Default, request.ResetsStatics);
         foreach (var (plan, chooser) in pairs.Plan())
         {
             // A seed tells the budget that reaches its execution.
             var spent = pairs.Executions / PairSearch.BudgetFactor;
-            if (spent >= options.Executions || isOutOfTime())
+            if (spent >= options.Executions || isOutOfTime() || (request.Executions is null && effort.IsSpent))
             {
                 break;
             }
 
             pairs.Executions++;
             ControlledThreads.Plan = plan;
-            if (tally.Run(chooser, unchecked(options.Seed + (ulong)spent)).Broken is not null)
+            var report = tally.Run(chooser, unchecked(options.Seed + (ulong)spent));
+            effort.Add(report);
+            if (report.Broken is not null)
             {
                 return false;
             }
@@ -250,6 +253,7 @@ internal sealed class TestExploration(WorkerRequest request, SearchedTest test, 
         }
 
         var mutations = _pairs?.Mutate();
+        var effort = new SearchEffort(SearchEffort.Default, request.ResetsStatics);
         var begin = TimeProvider.System.GetTimestamp();
         for (var done = 0; !IsComplete(done); done++)
         {
@@ -274,11 +278,12 @@ internal sealed class TestExploration(WorkerRequest request, SearchedTest test, 
                 mutation.End(ControlledThreads.Scenario?.Inputs.All ?? []);
             }
 
-            // The pairs of calls and faults determine their own budget, on a computer of any speed.
-            var hasLimit = !(request.HasDefaultTime && tally.Pairs.IsUsed);
-            if ((hasLimit && TimeProvider.System.GetElapsedTime(begin) >= options.Time) || isPastDeadline())
+            effort.Add(report);
+            if (TimeProvider.System.GetElapsedTime(begin) >= options.Time || isPastDeadline())
             {
-                _isOutOfTime = true;
+                _untried = tally.Pairs is { IsUsed: true, IsComplete: false }
+                    ? "not all faults were tried at all calls"
+                    : escalation.Untried;
                 return;
             }
         }
@@ -286,7 +291,7 @@ internal sealed class TestExploration(WorkerRequest request, SearchedTest test, 
         bool IsComplete(int done) => (request.FirstUse.Count == 0 && escalation.IsSequential && !tally.Pairs.IsUsed)
             || (request.Executions is { } count ? done >= count
                 : tally.Pairs.IsUsed ? tally.Pairs.IsComplete
-                : done >= escalation.Worthwhile);
+                : done >= escalation.Worthwhile || (effort.IsSpent && escalation.Untried is null));
     }
 
     /// <summary>Runs each seed once for its trace, and does not stop at failures.</summary>

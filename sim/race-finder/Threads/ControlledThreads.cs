@@ -60,6 +60,9 @@ internal sealed class ControlledThreads : IThreads
     /// <summary>The task that its method has returned; null for none.</summary>
     public static Task? TestBody { get; set; }
 
+    /// <summary>How often the last execution used what threads may share.</summary>
+    public static long Uses { get; private set; }
+
     /// <summary>The faults of the current execution; null before the first.</summary>
     public static FaultInjector? Faults { get; private set; }
 
@@ -157,9 +160,11 @@ internal sealed class ControlledThreads : IThreads
             scheduler, plan, trace is null ? null : (who, what) => trace(who, TraceLine.Fault + what));
         Faults = faults;
         var stop = plan.BreaksAfter is { } choices ? new DebuggerStop(scheduler, choices) : null;
-        var sharing = trace is null && plan.Sites is { } sites ? new SharingDetector(scheduler, sites) : null;
-        var observer = stop ?? sharing ?? (IStepObserver?)(
-            trace is null ? null : plan.HasMachines ? new MachineNarrator(trace) : new Narrator(scheduler, trace));
+        var maxPause = plan.HasMachines ? TimeSpan.FromMilliseconds(SwitchPoints.MaxPaused) : LongPauses.MaxTime;
+        var sharing = trace is null && plan.Sites is { } sites ? new SharingDetector(scheduler, sites, maxPause) : null;
+        var observer = stop ?? sharing ?? (IStepObserver?)(trace is null ? null
+            : plan.HasMachines ? new MachineNarrator(scheduler, trace)
+            : new Narrator(scheduler, trace));
         var threads = new ThreadScheduler(scheduler, plan, faults, observer, end, maxSteps);
         var chance = new Chance(scheduler.Choices, plan.HasUniqueGuids);
         _threads = threads;
@@ -180,7 +185,7 @@ internal sealed class ControlledThreads : IThreads
             // The hooks go on dropping what the remains of machines queue, which must never run on the real pool.
             Controller.Current = Machines is null ? null : Controller.Current;
             _threads = null;
-            Waiting = threads.Waiting;
+            (Waiting, Uses) = (threads.Waiting, switches.Uses);
             if (trace is not null)
             {
                 TracedScenario = Scenario.Inputs.Last?.Describe() ?? "";

@@ -341,8 +341,17 @@ internal sealed class Hooks(
 
     public override int SocketBlocks(object context) => Do(context, SocketInternals.AvoidBlocking);
 
-    public override int Resuming(object task) =>
-        IsControlled(out _) && scheduler.Machines?.OtherOwnerOf((Task)task) is { } owner ? Move(task, owner) : Passes;
+    public override int Resuming(object task)
+    {
+        if (!IsControlled(out _) || scheduler.Machines is not { } machines)
+        {
+            return Passes;
+        }
+
+        return machines.OtherOwnerOf((Task)task) is { } owner ? Move(task, owner)
+            : scheduler.Observer is MachineNarrator narrator ? Do(task, narrator.Resuming)
+            : Passes;
+    }
 
     public override object? Variable(object? name, object? real) =>
         Machine?.Variables.TryGetValue($"{name}", out var value) == true ? value : real;

@@ -71,6 +71,9 @@ internal sealed class SwitchPoints
     /// <summary>The running class constructors, in which threads don't switch.</summary>
     public TypeInitializers TypeInitializers { get; }
 
+    /// <summary>The number of uses so far.</summary>
+    public long Uses { get; private set; }
+
     /// <summary>Whether <see cref="BeforeLock"/> is needed.</summary>
     public bool AreAtLocks => _plan.Locks;
 
@@ -132,6 +135,12 @@ internal sealed class SwitchPoints
         if (_scheduler.IsOver || TypeInitializers.IsRunning(me))
         {
             return;
+        }
+
+        Uses++;
+        if (use.IsOwn)
+        {
+            _scheduler.Machines?.HasRunOwnCode = true;
         }
 
         if (_plan.Covered is { } covered && !_scheduler.IsSequential && _scheduler.HasOthers)
@@ -246,12 +255,13 @@ internal sealed class SwitchPoints
         (use.Kind == UseKind.Call ? _plan.Calls : _plan.Fields)
             ? !(_plan.Locks && use.IsLock)
                 && _chance.Switches(use.Kind == UseKind.Call ? Chance.CallSite : Chance.FieldSite)
-            : _plan.Focus is { Count: > 0 } focus && use.IsIn(focus) && CouldOthersRun && _spins < MaxSpins
+            : _plan.Focus is { Count: > 0 } focus && use.IsIn(focus) && _spins < MaxSpins
+                && (CouldOthersRun || _scheduler.LongPauses.WaitsForTimer())
                 && _scheduler.Scheduler.Choices.Next(ChoiceKind.Step, use.Site, 2) == 1;
 
     private void Pause(ControlledThread me, object? owner, SharedUse use, string what)
     {
-        var stopped = _races.Stop(owner, use);
+        var stopped = _races.Stop(owner, use, _scheduler.Scheduler.Current?.Process);
         var (touched, part) = use.IsExact ? (owner, use.What) : (null, "");
         var time =
             MayTakeTime ? _scheduler.Scheduler.Choices.Next(ChoiceKind.Fault, TimeSite, MaxPaused - _paused + 1) : 0;
@@ -262,11 +272,15 @@ internal sealed class SwitchPoints
         }
 
         _scheduler.Observer?.Pausing(use);
+
+        // A preemption doesn't end a step of the user's code.
+        _scheduler.Machines?.HasRunOwnCode = false;
         _scheduler.Yield(
             me,
             $"{what} is {use.Verb} in {use.Location}",
             lane => _scheduler.Footprints.Before(lane, touched, part, use.MayWrite));
         _races.Remove(stopped);
+        _scheduler.Machines?.HasRunOwnCode = true;
     }
 
     private void Count(ControlledThread me, SharedUse use)

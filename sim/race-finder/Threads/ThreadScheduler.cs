@@ -82,6 +82,9 @@ internal sealed class ThreadScheduler(
     /// <summary>The CPU of the execution; null before the execution runs.</summary>
     public CpuAffinity? Affinity { get; private set; }
 
+    /// <summary>Keeps preempted threads paused while timers fire.</summary>
+    public LongPauses LongPauses => field ??= new LongPauses(scheduler, Clocks, plan.PausesOutlastTimers);
+
     private BusyClock Busy => field ??= new BusyClock(scheduler, OnClockJump);
 
     /// <summary>Called during a step. Queued work makes a test concurrent, even if it later runs inline.</summary>
@@ -356,6 +359,7 @@ internal sealed class ThreadScheduler(
         _blocked.WakeUnblocked();
         Idle.BeforeStep(Busy.OnlyYields);
         Busy.Advance();
+        LongPauses.BeforeStep();
         var limit = maxSteps + Idle.SequentialSteps;
         if (_failure is null && !_blocked.IsOverdue() && (scheduler.CanStep(end, limit)
             || (!end.IsCompleted && _blocked.WaitForUncontrolledThreads() && scheduler.CanStep(end, limit))))

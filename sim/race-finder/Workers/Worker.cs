@@ -41,7 +41,7 @@ internal sealed class Worker(string host)
     public async Task<WorkerAnswer> RunAsync(
         WorkerRequest request, Action<WorkerProgress>? onProgress = null, CancellationToken stop = default)
     {
-        if (request is { SharesWorker: true, ResetsStatics: false, Omission: Omission.None }
+        if (request is { SharesWorker: true, ResetsStatics: false, HasMachines: false, Omission: Omission.None }
             && await AskSharedAsync(request, onProgress, stop) is { NeedsMachines: false } shared)
         {
             return shared;

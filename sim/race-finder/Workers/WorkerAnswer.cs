@@ -79,7 +79,20 @@ internal sealed record WorkerAnswer
 /// <summary>A test of an assembly.</summary>
 /// <param name="Name">Its name, with the arguments of a theory.</param>
 /// <param name="Traits">Its categories and other traits.</param>
-internal sealed record ListedTest(string Name, IReadOnlyList<KeyValuePair<string, string>> Traits);
+internal sealed record ListedTest(string Name, IReadOnlyList<KeyValuePair<string, string>> Traits)
+{
+    /// <summary>Whether the method itself has <c>[Simulated]</c>.</summary>
+    public bool IsMarked { get; init; }
+
+    /// <summary>Whether its parameters show that it starts simulated machines.</summary>
+    public bool HasMachines { get; init; }
+
+    /// <summary>The number of executions that its attributes set; null for none.</summary>
+    public int? Executions { get; init; }
+
+    /// <summary>The time limit that its attributes set; null for none.</summary>
+    public TimeSpan? Time { get; init; }
+}
 
 /// <summary>The result of running all schedules of a test.</summary>
 /// <param name="Executions">The number of completed executions.</param>

@@ -19,7 +19,7 @@ internal sealed record WorkerRequest(string Assembly)
     /// <summary>The real time after which the search stops; null for no limit.</summary>
     public TimeSpan? Time { get; init; }
 
-    /// <summary>Whether the caller has set no time for the search.</summary>
+    /// <summary>Whether <see cref="Time"/> is a limit that the user didn't set.</summary>
     public bool HasDefaultTime { get; init; }
 
     /// <inheritdoc cref="ScheduleOptions.TimeLeft"/>

@@ -23,6 +23,30 @@ public sealed class DefaultTests
         Assert.NotNull((await (await Opened.Value).SearchAsync($"{Tests}.Lost_update", options)).Failure);
     }
 
+    [Fact]
+    public async Task A_thread_stays_preempted_while_a_short_timer_fires()
+    {
+        var options = new ScheduleOptions { ShrinkTime = TimeSpan.Zero };
+        var result = await (await Opened.Value).SearchAsync($"{Tests}.Entry_expires_after_its_check", options);
+        Assert.Contains("PAUSED before", result.Failure?.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_search_that_is_incomplete_at_a_limit_that_nobody_set_fails()
+    {
+        var options = new ScheduleOptions { DefaultTime = TimeSpan.FromTicks(1) };
+        var result = await (await Opened.Value).SearchAsync($"{Tests}.Lost_update", options);
+        var verdict = TestVerdict.Of(result, TimeSpan.Zero);
+
+        Assert.Equal((Outcome.Incomplete, 1), (verdict.Outcome, TestVerdict.ExitCodeOf([verdict], 1)));
+        Assert.Contains("set Seconds or Executions", verdict.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_progress_shows_a_slow_execution() => Assert.Equal(
+        "33 executions of Spins, and the next has run for 12 s",
+        TestQueue.Describe("Tests.Spins", new WorkerProgress(33), TimeSpan.FromSeconds(12)));
+
     [Theory]
     [InlineData(0, false)]
     [InlineData(3, true)]

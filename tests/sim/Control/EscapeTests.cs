@@ -17,7 +17,6 @@ public sealed class EscapeTests
     private static readonly ScheduleOptions Few = new() { Executions = 5, Escalates = false };
 
     private static int s_executions;
-    private static int s_plainRuns;
 
     [Theory]
     [InlineData(nameof(UseUdp), "The test uses a Dgram socket, in EscapeTests.UseUdp (EscapeTests.cs:")]
@@ -47,11 +46,10 @@ public sealed class EscapeTests
         Assert.Equal(isOwn, TcpNetwork.IsOwnName(name));
 
     [Fact]
-    public async Task A_test_that_is_not_searched_runs_once_as_it_is()
-    {
-        await Schedules.CheckAsync(CountAndUseUdp, Few);
-        Assert.Equal(1, s_plainRuns);
-    }
+    public async Task A_check_that_cannot_search_fails() => Assert.Contains(
+        "can't be searched. The test uses a Dgram socket",
+        (await Assert.ThrowsAsync<ControlledTestException>(() => Schedules.CheckAsync(UseUdp, Few))).Message,
+        StringComparison.Ordinal);
 
     /// <summary>In a fresh process the static field starts anew, so that the failure doesn't occur.</summary>
     [Fact]
@@ -116,12 +114,6 @@ public sealed class EscapeTests
     {
         using var socket = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
         return Task.CompletedTask;
-    }
-
-    private static Task CountAndUseUdp()
-    {
-        s_plainRuns++;
-        return UseUdp();
     }
 
     /// <summary>Code that handles the failure would behave differently on another machine.</summary>

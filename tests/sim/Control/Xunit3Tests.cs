@@ -21,6 +21,7 @@ public sealed class Xunit3Tests
         Assert.Equal(
             [
                 $"{Tests}.FixtureTests.Assembly_and_collection_fixtures_are_created",
+                $"{Tests}.SimulatedTests.A_process_cannot_be_searched",
                 $"{Tests}.SimulatedTests.A_test_that_skips_itself_is_skipped",
                 $"{Tests}.SimulatedTests.The_broken_lock_deadlocks",
                 $"{Tests}.SimulatedTests.The_fixed_lock_passes",
@@ -30,6 +31,18 @@ public sealed class Xunit3Tests
             tests.Names.Where(static name => !name.Contains(".FeatureTests.", StringComparison.Ordinal)));
         Assert.NotNull((await tests.SearchAsync(tests.Names[^2])).Failure);
         Assert.Null((await tests.SearchAsync(tests.Names[^1])).Failure);
+    }
+
+    [Fact]
+    public async Task A_mark_sets_the_budget_and_demands_a_search()
+    {
+        const string Marked = $"{Tests}.SimulatedTests";
+        var tests = await ControlledTests.OpenAsync(Assembly);
+        var refused = await tests.SearchAsync($"{Marked}.A_process_cannot_be_searched", new ScheduleOptions());
+        var limited = await tests.SearchAsync($"{Marked}.The_fixed_lock_passes", new ScheduleOptions());
+
+        Assert.Matches("but can't be searched", (await tests.RunUnsearchedAsync(refused, default)).Unchecked);
+        Assert.Equal(50, limited.Executions);
     }
 
     [Fact]
@@ -68,7 +81,7 @@ public sealed class Xunit3Tests
     {
         var (exitCode, output, _) = Programs.Of("dotnet", Assembly, "-class", $"{Tests}.SimulatedTests").Run();
         Assert.Equal(1, exitCode);
-        Assert.Contains("Total: 3, Errors: 0, Failed: 1, Skipped: 1", output, StringComparison.Ordinal);
+        Assert.Contains("Total: 4, Errors: 0, Failed: 2, Skipped: 1", output, StringComparison.Ordinal);
         Assert.Contains("BROKEN    The test is deadlocked", output, StringComparison.Ordinal);
         Assert.Contains("VIGIL_TEST_SEED=", output, StringComparison.Ordinal);
     }

@@ -37,7 +37,7 @@ internal sealed class FaultAiming
     /// <summary>Records a call, and returns whether the aimed fault begins there.</summary>
     /// <param name="call">A name that similar calls share, in all executions.</param>
     /// <param name="faults">A bit for each fault that can begin at the call.</param>
-    public bool IsAimedAt(string call, ulong faults)
+    public bool RecordAndTryHit(string call, ulong faults)
     {
         if (IsSampled || HasHit)
         {
