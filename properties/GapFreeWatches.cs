@@ -2,9 +2,11 @@
 // This holds however often its connection breaks, its server restarts, or its consumer falls behind.
 
 using FsCheck;
+using FsCheck.Fluent;
 using Vigil.Properties.Sequential;
 using Vigil.Properties.Support;
 using Vigil.Sim.Harness;
+using Vigil.Sim.Strategies;
 using Vigil.Sim.Suites;
 using Vigil.Tests.Support;
 using Xunit;
@@ -22,6 +24,15 @@ public sealed class GapFreeWatches : GuaranteeTests
     [Fact]
     public void Across_restores_replaced_directories_and_crash_loops() =>
         SuiteCatalog.Histories.Check(150, "Gaps").MustReach(HistoryTest.StartedAgain, perExecution: 0.15);
+
+    [SeededProperty(MaxTest = 24)]
+    public Property With_large_histories_and_special_keys() => Prop.ForAll(
+        Arb.From(
+            from workload in Case.Generate(static choices => EdgeCaseWorkloads.Draw(new(choices), mayBeLarge: true))
+            from seed in Case.Seeds
+            select new Case(workload, Strategy.Random, seed, Schedules: 1),
+            Case.Shrink),
+        static test => test.Run().KeepAllLaws());
 
     [SeededProperty(MaxTest = 40)]
     public Property With_many_streams() => SequentialProperties.WithManyStreams();

@@ -18,11 +18,7 @@ internal sealed class StreamChecker(IStoreHistory store)
     /// <summary>The watches whose creation was read, and whose end was not.</summary>
     private readonly SortedList<long, Watch> _known = [];
 
-    /// <summary>The responses that the stream owes, in the order of their requests.</summary>
-    private readonly List<Owed> _owed = [];
-
-    /// <summary>The number of progress requests that may or may not get a response.</summary>
-    private int _optionalProgress;
+    private readonly OwedResponses<Owed> _owed = new();
     private long _nextId;
 
     /// <summary>The watches that the server has, by ID.</summary>
@@ -72,7 +68,7 @@ internal sealed class StreamChecker(IStoreHistory store)
     {
         if (!_served.Values.Any(watch => watch.Checker.IsInFuture(store)))
         {
-            _owed.Add(new(new Progress(long.MaxValue) { WatchId = NoWatchId }, store.Revision));
+            _owed.AddProgress(store.Revision);
         }
     }
 
@@ -123,12 +119,7 @@ internal sealed class StreamChecker(IStoreHistory store)
     /// <summary>Checks a stream that has no further response. It must owe nothing.</summary>
     public void Idle()
     {
-        if (_owed is [var owed, ..])
-        {
-            throw Violation($"never delivered {owed}");
-        }
-
-        _optionalProgress = 0;
+        _owed.Idle();
         foreach (var watch in _known.Values)
         {
             watch.Checker = watch.Checker.Idle(store);
@@ -139,40 +130,29 @@ internal sealed class StreamChecker(IStoreHistory store)
         }
     }
 
-    private static WatchViolationException Violation(string problem) => new(AnsweredInOrder, "The stream", problem);
+    private static WatchViolationException Violation(string problem) => OwedResponses<Owed>.Violation(problem);
 
     /// <summary>Whether the watch that the reader knows by an ID is not canceled.</summary>
     private bool IsServed(long id) => _known.TryGetValue(id, out var watch) && _served.GetValueOrDefault(id) == watch;
 
     private void CheckCreated(WatchResponse response, long revisionBefore)
     {
-        var (index, watch) = TakeOwed(response);
-        if (watch is null || !_known.TryAdd(response.WatchId, watch))
+        var (owed, overtaken) = TakeOwed(response);
+        if (owed.Watch is not { } watch || !_known.TryAdd(response.WatchId, watch))
         {
             throw Violation($"created watch {response.WatchId} while another watch had that ID");
         }
 
         watch.Checker = watch.Checker.Check(response, store);
-
-        // Progress must not follow the creation of a watch of a future revision. The creation waits for the earlier
-        // progress requests, unless that delays later responses: then those requests get no response.
-        if (watch.Checker.Next > revisionBefore + 1 && index < _owed.Count)
+        if (watch.Checker.Next > revisionBefore + 1)
         {
-            _owed.RemoveRange(0, index);
-            _optionalProgress += watch.Checker.IsInFuture(store) ? 0 : index;
+            _owed.CreatedInFuture(overtaken, mayBeReached: !watch.Checker.IsInFuture(store));
         }
     }
 
     private void CheckProgress(WatchResponse response)
     {
-        if (_optionalProgress > 0 && !(_owed is [var first, ..] && first.Matches(response)))
-        {
-            _optionalProgress--;
-        }
-        else
-        {
-            TakeOwed(response);
-        }
+        _owed.TakeProgress(response.Revision);
 
         // Progress just before a watch's start claims nothing about its history, even if that is compacted.
         foreach (var watch in _known.Values.Where(
@@ -211,32 +191,20 @@ internal sealed class StreamChecker(IStoreHistory store)
         }
     }
 
-    /// <summary>Other responses may overtake a progress response, but a progress response overtakes nothing.</summary>
-    private (int Index, Watch? Watch) TakeOwed(WatchResponse response)
-    {
-        var index = _owed.FindIndex(owed => response is Progress || owed.Response is not Progress);
-        if (index < 0 || !_owed[index].Matches(response))
-        {
-            throw Violation($"delivered {response}, but the next request needs {(index < 0 ? "none" : _owed[index])}");
-        }
-
-        var watch = _owed[index].Watch;
-        _owed.RemoveAt(index);
-        return (index, watch);
-    }
+    private (Owed Owed, int Overtaken) TakeOwed(WatchResponse response) =>
+        _owed.Take(response, owed => owed.Matches(response));
 
     /// <summary>A response that a request needs.</summary>
     /// <param name="Response">The response, with the highest revision that it can have.</param>
     /// <param name="MinRevision">The lowest revision that it can have.</param>
     /// <param name="Watch">The watch that it creates.</param>
-    private readonly record struct Owed(WatchResponse Response, long MinRevision, Watch? Watch = null)
+    private sealed record Owed(WatchResponse Response, long MinRevision, Watch? Watch = null)
     {
         public bool Matches(WatchResponse actual) => actual.Revision >= MinRevision
             && actual.Revision <= Response.Revision
             && actual with { Revision = Response.Revision } == Response;
 
-        public override string ToString() =>
-            Response is Progress ? $"progress at revision {MinRevision} or later" : $"{Response}";
+        public override string ToString() => $"{Response}";
     }
 
     private sealed class Watch(WatchChecker checker)

@@ -79,7 +79,9 @@ public enum AdapterFeatures
     /// <summary>A client of a server can choose the IDs of its watches.</summary>
     WatchIds = 1 << 20,
 
-    /// <summary>A client of a server can request progress. Each response must be true, but none is required.</summary>
+    /// <summary>
+    /// A client of a server can request progress. A response is required once all watches of the stream have caught up.
+    /// </summary>
     ProgressRequests = 1 << 21,
 
     /// <summary>A server grants, renews, revokes and expires leases.</summary>
@@ -88,6 +90,9 @@ public enum AdapterFeatures
     /// <summary>A server keeps its data when its machine restarts.</summary>
     Restarts = 1 << 23,
 
+    /// <summary>A key can contain characters that SQL, patterns and paths treat specially, such as <c>_%*/</c>.</summary>
+    SpecialKeys = 1 << 24,
+
     /// <summary>All features.</summary>
-    All = (1 << 24) - 1,
+    All = (1 << 25) - 1,
 }

@@ -9,8 +9,8 @@ namespace Vigil.Sim.Etcd;
 /// <remarks>
 /// Several clients write, read, compact and watch concurrently, while their connections break. The workloads, the
 /// faults and the oracle are those of Vigil's own properties. A violation fails the execution. The store must be empty
-/// and at revision 1, and nothing else may write to it. <see cref="SimulationResult.LeftOut"/> lists the features that
-/// were not checked.
+/// and at revision 1, unless it skips revisions. Nothing else may write to it. <see cref="SimulationResult.LeftOut"/>
+/// lists the features that were not checked.
 /// </remarks>
 public static class EtcdProperties
 {
@@ -89,7 +89,7 @@ public static class EtcdProperties
         ConformanceOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(create);
-        return new WatchSearch(bounds ?? new(), options ?? new())
+        return new WatchSearch(bounds ?? new(), ForStates(options))
             .Declare(world => (create(world), AdapterFeatures.All));
     }
 
@@ -101,10 +101,18 @@ public static class EtcdProperties
         Func<StateWorld, IEtcdAdapter> create, WatchBounds? bounds = null, ConformanceOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(create);
-        return new WatchSearch(bounds ?? new(), options ?? new()).Declare(world =>
+        return new WatchSearch(bounds ?? new(), ForStates(options)).Declare(world =>
         {
             var adapter = create(world);
             return (new AdapterServices(adapter).Bind, adapter.Features & ~AdapterServices.Impossible);
         });
     }
+
+    private static ConformanceOptions ForStates(ConformanceOptions? options) =>
+        options is { SkipsRevisions: true } or { CompactsItself: true }
+            ? throw new ArgumentException(
+                "A search of states needs a store that neither skips revisions nor compacts by itself. Turn those "
+                + "behaviors off in the store and in the options, or use a search of executions.",
+                nameof(options))
+            : options ?? new();
 }

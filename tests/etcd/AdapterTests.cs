@@ -29,6 +29,29 @@ public sealed class AdapterTests
         Assert.Contains(failure!.Story, line => line.Contains(call, StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("2,000 events", "has a gap")]
+    [InlineData("4 MiB", "has a gap")]
+    [InlineData("ignores case", "k1A")]
+    public void A_default_run_reaches_large_histories_and_special_keys(string bug, string expected) => Assert.Contains(
+        expected, Search(() => new(bug), new(), executions: 1_000).Failure?.Message, StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData(3, 0, "LinearizableRevisions")]
+    [InlineData(1, 4, "CompactionError")]
+    public void A_store_can_declare_that_it_skips_revisions_or_compacts(int step, int kept, string undeclared)
+    {
+        var options = new ConformanceOptions { SkipsRevisions = step > 1, CompactsItself = kept > 0 };
+
+        Search(() => Create(""), options).ThrowIfFailed();
+        Assert.StartsWith(undeclared, Search(() => Create(""), new()).Failure?.Message, StringComparison.Ordinal);
+        Assert.NotNull(Search(() => Create("no catch-up"), options).Failure);
+        Assert.NotNull(Search(() => Create("ignores compaction"), options).Failure);
+        Assert.Throws<ArgumentException>(() => EtcdProperties.StatesOfStore(_ => Create(""), options: options));
+
+        ListStore Create(string bug) => new(bug) { Step = step, KeptRevisions = kept };
+    }
+
     [Fact]
     public void Disturbances_do_not_kill_the_clients_of_the_check() => Simulation.Check(
         world =>
@@ -131,6 +154,13 @@ public sealed class AdapterTests
         {
             var store = new ListStore(bug);
             return EtcdProperties.CheckStoreAsync(world, _ => store);
+        });
+
+    private static SimulationResult Search(Func<ListStore> create, ConformanceOptions options, int executions = 200) =>
+        Simulation.Search(new() { Executions = executions, ShrinkExecutionsMax = 0 }, world =>
+        {
+            var store = create();
+            return EtcdProperties.CheckStoreAsync(world, _ => store, options);
         });
 
     private sealed class Retrying(VigilClient client) : VigilAdapter(client)

@@ -12,9 +12,16 @@ internal sealed class ListStore(string bug) : IEtcdAdapter
     private TaskCompletionSource _changed = new();
     private long _compacted;
 
-    public AdapterFeatures Features { get; init; } = AdapterFeatures.FutureRevisions | AdapterFeatures.FreshWatches;
+    public AdapterFeatures Features { get; init; } =
+        AdapterFeatures.FutureRevisions | AdapterFeatures.FreshWatches | AdapterFeatures.SpecialKeys;
 
-    private long Revision => _changes.Count + 1;
+    /// <summary>The difference between two successive revisions.</summary>
+    public int Step { get; init; } = 1;
+
+    /// <summary>The age of the revisions that each write compacts; 0 for none.</summary>
+    public int KeptRevisions { get; init; }
+
+    private long Revision => ((long)_changes.Count * Step) + 1;
 
     private ResponseHeader Header => new() { Revision = Revision };
 
@@ -25,7 +32,7 @@ internal sealed class ListStore(string bug) : IEtcdAdapter
         {
             Key = request.Key,
             Value = request.Value,
-            CreateRevision = previous?.CreateRevision ?? Revision + 1,
+            CreateRevision = previous?.CreateRevision ?? Revision + Step,
             Version = previous?.Version + 1 ?? 1,
         });
         var header = Header;
@@ -70,14 +77,23 @@ internal sealed class ListStore(string bug) : IEtcdAdapter
                 await _changed.Task;
             }
 
-            next = bug == "no catch-up" ? Revision : next;
-            var kv = _changes[(int)next - 2];
+            next = LosesBacklog(next) ? Revision : next;
+            var kv = _changes[(int)(next - 2) / Step];
+            next = kv.ModRevision;
             var type = kv.Version == 0 ? Event.Types.EventType.Delete : Event.Types.EventType.Put;
             yield return new WatchResponse { Header = Header, Events = { new Event { Type = type, Kv = kv } } };
         }
 
         yield return new WatchResponse { Header = Header, CompactRevision = _compacted };
     }
+
+    private bool LosesBacklog(long next) => bug switch
+    {
+        "no catch-up" => true,
+        "2,000 events" => Revision - next > 2_000,
+        "4 MiB" => _changes.Skip((int)next).Sum(kv => kv.Value.Length) > 4 << 20,
+        _ => false,
+    };
 
     private bool IsCompacted(long revision) => bug switch
     {
@@ -94,7 +110,9 @@ internal sealed class ListStore(string bug) : IEtcdAdapter
         }
     }
 
-    private KeyValue? Find(ByteString key) => LiveAt(Revision).Find(kv => kv.Key == key);
+    private KeyValue? Find(ByteString key) => bug == "ignores case"
+        ? LiveAt(Revision).Find(kv => System.Text.Ascii.EqualsIgnoreCase(kv.Key.Span, key.Span))
+        : _changes.FindLast(kv => kv.Key == key) is { Version: > 0 } live ? live : null;
 
     private List<KeyValue> LiveAt(long revision) =>
     [
@@ -104,8 +122,9 @@ internal sealed class ListStore(string bug) : IEtcdAdapter
 
     private void Append(KeyValue kv)
     {
-        kv.ModRevision = Revision + 1;
+        kv.ModRevision = Revision + Step;
         _changes.Add(kv);
+        _compacted = KeptRevisions > 0 ? Math.Max(_compacted, Revision - KeptRevisions) : _compacted;
         (var changed, _changed) = (_changed, new TaskCompletionSource());
         changed.SetResult();
     }

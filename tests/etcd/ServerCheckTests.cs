@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Vigil.Tests.Etcd;
 
-/// <summary>The conformance check of a server, with Vigil's own services in the place of a user's.</summary>
+/// <summary>The conformance check of a server, with Vigil's own services or a small server as a user's.</summary>
 public sealed class ServerCheckTests
 {
     [Fact]
@@ -37,6 +37,25 @@ public sealed class ServerCheckTests
         "KV/Range is unimplemented",
         Simulation.Search(new(), world => EtcdProperties.CheckServicesAsync(world, static _ => { })).Failure?.Message,
         StringComparison.Ordinal);
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public void A_server_that_responds_before_it_reads_passes() => Search(bug: "", executions: 300).ThrowIfFailed();
+
+    [Theory]
+    [Trait("Category", "Slow")]
+    [InlineData("one sender", "A slow watch must not delay writes or other streams.")]
+    [InlineData("endless handler", "or it waits for another call.")]
+    [InlineData("no progress", "exclude it: ProgressRequests.")]
+    public void A_server_that_waits_is_told_why(string bug, string end) =>
+        Assert.EndsWith(end, Search(bug, executions: 1_000).Failure?.Message, StringComparison.Ordinal);
+
+    private static SimulationResult Search(string bug, int executions) => Simulation.Search(
+        new() { Executions = executions, ShrinkExecutionsMax = 0 },
+        world => EtcdProperties.CheckServicesAsync(
+            world,
+            new ListServer(bug).Bind,
+            new() { Excluded = ~(AdapterFeatures.FutureRevisions | AdapterFeatures.ProgressRequests) }));
 
     private static SimulationResult Search(bool keepsData, ConformanceOptions options) =>
         Simulation.Search(new() { Executions = 200, ShrinkExecutionsMax = 0 }, world =>

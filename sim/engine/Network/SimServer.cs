@@ -12,6 +12,7 @@ internal sealed class SimServer : ServiceBinderBase
 
     private readonly Dictionary<string, IServedMethod> _methods = new(UsualMethods, StringComparer.Ordinal);
     private readonly List<OpenCall> _open = [];
+    private readonly List<Exchange> _handled = [];
 
     /// <summary>Creates a server without services.</summary>
     public SimServer(SimProcess process) => Process = process;
@@ -69,6 +70,10 @@ internal sealed class SimServer : ServiceBinderBase
     public IEnumerable<(string Method, TimeSpan Took)> Unanswered => _open
         .Where(call => call.Disturbances == Process.Disturbances)
         .Select(call => (call.Method, Process.Clock.GetElapsedTime(call.Begin)));
+
+    /// <summary>The method of each handler that still runs although its call has ended.</summary>
+    public IEnumerable<string> Abandoned =>
+        _handled.Where(static call => call.ServerToken.IsCancellationRequested).Select(static call => call.Method);
 
     /// <inheritdoc/>
     public override void AddMethod<TRequest, TResponse>(
@@ -237,6 +242,7 @@ internal sealed class SimServer : ServiceBinderBase
         {
             Status status;
             var message = Frame.Message([], isLast: true);
+            server._handled.Add(exchange);
             try
             {
                 var call = new ServerCall<TRequest, TResponse>(method, exchange);
@@ -261,6 +267,7 @@ internal sealed class SimServer : ServiceBinderBase
                 server.OnFailure?.Invoke(method.FullName, failure);
             }
 
+            server._handled.Remove(exchange);
             exchange.CompleteAtServer(status, message.Payload, message.PartBytes);
         }
     }

@@ -15,14 +15,21 @@ internal sealed class BlackBoxCheck : ConformanceCheck
     /// <summary>The scheduler steps that each step of a script may take beyond the limit of the search.</summary>
     private const int StepsPerCall = 500;
 
+    /// <summary>The share of the cases that are <see cref="EdgeCaseWorkloads"/>, in percent.</summary>
+    private const int EdgeCasePercent = 8;
+
+    /// <summary>The most revision numbers that a store can skip, because the oracle has an entry for each.</summary>
+    private const int MaxSkippedRevisions = 100_000;
+
     private readonly Subject _subject;
-    private readonly IReadOnlyList<WatchProperty> _properties;
+    private readonly ConformanceOptions _options;
+    private readonly bool _hasOtherFaults;
     private readonly Dictionary<WatchRecord, List<Api.WatchResponse>> _responses = [];
 
     private BlackBoxCheck(Subject subject, Workload workload, ConformanceOptions options, List<LogPlace> places)
         : base(subject.World, workload, subject.World.Trace?.Messages is { } log ? _ => places.Add(log.Here()) : null)
     {
-        (_subject, _properties) = (subject, options.Properties);
+        (_subject, _options, _hasOtherFaults) = (subject, options, subject.HasOtherFaults);
         if (World.Trace is { Rewrite: var rewrite } trace)
         {
             trace.Rewrite = lines => [.. rewrite(lines).Concat(Tell(places)).OrderBy(static line => line.Place.Order)];
@@ -32,6 +39,9 @@ internal sealed class BlackBoxCheck : ConformanceCheck
     /// <inheritdoc/>
     protected override IServers Servers => _subject;
 
+    /// <inheritdoc/>
+    protected override bool IsUndisturbed => base.IsUndisturbed && !_hasOtherFaults;
+
     /// <summary>Draws a case of one of the guarantees, and checks a subject with it.</summary>
     public static async Task RunAsync(Subject subject, ConformanceOptions? options)
     {
@@ -39,8 +49,11 @@ internal sealed class BlackBoxCheck : ConformanceCheck
         options ??= new ConformanceOptions();
         world.HasStableSites = true;
         var guarantee = random.OneOf("guarantee", Guarantee.All);
-        var drawn = guarantee.Draw(random.Choices, subject.MaxBurst);
-        world.Scheduler.ExtraSteps += StepsPerCall * drawn.Size;
+        var isEdgeCase = random.Chance("edge case", EdgeCasePercent);
+        var drawn = isEdgeCase
+            ? EdgeCaseWorkloads.Draw(random, mayBeLarge: subject.MaxBurst == Bursts.MaxWrites)
+            : guarantee.Draw(random.Choices, subject.MaxBurst);
+        AllowSteps(world.Scheduler, drawn, isEdgeCase);
         subject.Configure(LinkOf(drawn.World));
 
         // The last client has no script. It makes the first and the last read.
@@ -55,7 +68,7 @@ internal sealed class BlackBoxCheck : ConformanceCheck
             .Without(subject.Impossible.Features, subject.Impossible.Reason)
             .Without(options.Excluded | ~subject.Features, "of an exclusion");
         var (prober, server) = connections[^1];
-        var probe = new StoreProbe(world, prober, server);
+        var probe = new StoreProbe(world, prober, server, options.SkipsRevisions);
         await prober.Spawn("probe", async () => support = await probe.RunAsync(support));
         support.LeftOut.ToList().ForEach(what => world.Tally.LeftOut.Add(what, 1));
 
@@ -68,7 +81,7 @@ internal sealed class BlackBoxCheck : ConformanceCheck
         var history = await check.RunAsync(connections, support, narrowing.Used);
 
         // The shares are stated for cases of two or three executions without other faults.
-        foreach (var share in guarantee.Shares.Where(static share => share.Percent > 0))
+        foreach (var share in guarantee.Shares.Where(share => share.Percent > 0 && !isEdgeCase))
         {
             var isPossible = !isSlow && (support.HasCompaction || guarantee is not CompactionGuarantee);
             world.Tally.Situations.Expect(share.Name, share.IsReached(history), isPossible ? share.Percent / 2 : 0);
@@ -89,6 +102,38 @@ internal sealed class BlackBoxCheck : ConformanceCheck
         return ((await reader.CallAsync(read)).Response ?? (await reader.CallAsync(read)).Response) as RangeResponse;
     }
 
+    /// <inheritdoc/>
+    protected override void AfterFinalRead() => Clients.ForEach(client => _ = client.Process.Spawn(
+        "progress", () => client.CheckProgressAsync(FinalRevision ?? 0, Times.Healing / 2)));
+
+    /// <summary>A store that compacts by itself may have done so at each revision that it reported.</summary>
+    protected override ExecutionHistory Complete(ExecutionHistory history)
+    {
+        var last = FinalRevision ?? long.MaxValue;
+        var reported = history.Watches.SelectMany(static watch => watch.Items).OfType<WatchCompacted>()
+            .Select(static error => error.CompactRevision).Where(revision => revision < last).Append(last);
+        var compactions = reported.Distinct().Select((revision, index) => new Operation(
+            history.Operations.Count + index, Operation.Upkeep, new CompactRequest(revision), 0, TimeSpan.Zero));
+        return history with
+        {
+            Operations = _options.CompactsItself ? [.. history.Operations, .. compactions] : history.Operations,
+            MaxSkippedRevisions = _options.SkipsRevisions ? MaxSkippedRevisions : 0,
+        };
+    }
+
+    /// <summary>Raises the limits of the search. A watch can read a large history while time stands still.</summary>
+    private static void AllowSteps(Scheduler scheduler, Workload workload, bool isEdgeCase)
+    {
+        var transactions = workload.Clients.SelectMany(static client => client.Steps).OfType<TxnStep>();
+        var steps = StepsPerCall * (workload.Size + transactions.Sum(static txn => txn.Puts.Count));
+        scheduler.ExtraSteps += steps;
+        scheduler.StepsAtOneTimeMax = Math.Max(scheduler.StepsAtOneTimeMax, isEdgeCase ? steps : 0);
+    }
+
+    /// <summary>Whether a violation says that something waits. No missing feature explains that.</summary>
+    private static bool IsOfWaiting(Violation violation) =>
+        violation.Law == Law.NoLeak || (violation.Law == Law.Convergence && violation.Watch is null);
+
     private async Task<ExecutionHistory> RunAsync(
         List<(SimProcess Process, CallInvoker Server)> connections, Support support, AdapterFeatures used)
     {
@@ -96,14 +141,32 @@ internal sealed class BlackBoxCheck : ConformanceCheck
         Clients.AddRange(connections.Select((one, number) => CreateClient(number, one.Process, one.Server, leases)));
         _subject.Begin();
         await DriveAsync(CreateInjector(_subject.Network));
+        await CheckHandlersAsync();
         var (history, verdict) = Judge(hasOneMember: support.Features.HasFlag(AdapterFeatures.FreshWatches));
-        if (ViolationsOf(verdict) is [var first, ..])
+
+        // A wait comes first, because it can also cause a gap.
+        if (ViolationsOf(verdict).OrderByDescending(IsOfWaiting).FirstOrDefault() is { } first)
         {
             var advice = $" If the store lacks a feature that this execution used, exclude it: {used}.";
-            World.Fail(first.Law.Name, first.Message + (used == AdapterFeatures.None ? "" : advice));
+            World.Fail(first.Law.Name, first.Message + (used == AdapterFeatures.None || IsOfWaiting(first) ? "" : advice));
         }
 
         return history;
+    }
+
+    /// <summary>Requires each handler to end after its call has ended.</summary>
+    private async Task CheckHandlersAsync()
+    {
+        // The first wait lets the last cancellations arrive.
+        await World.Delay(PhaseTimes.CalmAlone);
+        await World.Delay(_subject.Abandoned.Any() ? Times.Healing : TimeSpan.Zero);
+        if (_subject.Abandoned.Distinct().ToList() is [_, ..] methods)
+        {
+            Fail(
+                Law.NoLeak,
+                $"A handler of {string.Join(" and ", methods)} still waits {Times.Healing.TotalSeconds:0} s after its "
+                + "call has ended. It ignores the call's cancellation token, or it waits for another call.");
+        }
     }
 
     private SimClient CreateClient(int number, SimProcess process, CallInvoker server, LeaseBook leases)
@@ -116,7 +179,7 @@ internal sealed class BlackBoxCheck : ConformanceCheck
             Workload.World.RestsMs, Workload.World.ThinksMs, operators: null)
         {
             OnUnimplemented = call => World.Tally.LeftOut.Add($"{call}, because it is unimplemented", 1),
-            OnWatchResponse = _properties.Count == 0 ? null : CheckProperties,
+            OnWatchResponse = _options.Properties.Count == 0 ? null : CheckProperties,
         };
     }
 
@@ -125,7 +188,7 @@ internal sealed class BlackBoxCheck : ConformanceCheck
         _responses.TryAdd(watch, []);
         _responses[watch].Add(response);
         var request = watch.Request.ToClient().ToRequest(watch.Request.StartRevision).CreateRequest;
-        if (_properties.FirstOrDefault(one => !one.Holds(request, _responses[watch])) is { } violated)
+        if (_options.Properties.FirstOrDefault(one => !one.Holds(request, _responses[watch])) is { } violated)
         {
             World.Fail(violated.Name, $"The property doesn't hold after the last response of {watch}.");
         }

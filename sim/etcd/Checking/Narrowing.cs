@@ -10,8 +10,8 @@ namespace Vigil.Sim.Etcd;
 /// <param name="hasGrants">Whether some step grants a lease.</param>
 internal sealed class Narrowing(Support support, bool hasGrants)
 {
-    /// <summary>The number of keys from <c>k0</c> on whose range contains all keys but the binary ones.</summary>
-    public const int AllKeys = 9;
+    /// <inheritdoc cref="EdgeCaseWorkloads.AllKeys"/>
+    public const int AllKeys = EdgeCaseWorkloads.AllKeys;
 
     /// <summary>The features that the steps and faults so far need.</summary>
     public AdapterFeatures Used { get; private set; }
@@ -34,6 +34,9 @@ internal sealed class Narrowing(Support support, bool hasGrants)
         TxnStep txn when Keeps(Transactions) => [Narrow(txn, new TxnWrites(Keeps(Validation, when: MayClash(txn))))],
 
         // A range delete is the other request that changes several keys in one revision.
+        TxnStep { Puts.Count: > AllKeys } large => Has(RangeDeletes)
+            ? [.. large.Puts.Take(large.Puts.Count / 2).Select(Put), OfKeys(new DeleteStep(0, AllKeys, false))]
+            : large.Puts.Select(Put),
         TxnStep { Puts: [var first, ..] } txn =>
             [.. txn.Puts.Count > 1 && first > 0 ? Apply(new DeleteStep(0, AllKeys, false)) : [], Put(first)],
         TxnStep => Apply(new DeleteStep(Key: 0, AllKeys, PrevKv: true)),
@@ -72,11 +75,12 @@ internal sealed class Narrowing(Support support, bool hasGrants)
                 ? fault with { Kind = FaultKind.Reset, Client = 0 }
                 : new FaultStep(FaultKind.Reset, client, After: 0, LastsMs: 0));
 
-    private int KeyOf(int key) => key >= 0 || Keeps(BinaryKeys) ? key : 0;
+    private int KeyOf(int key) =>
+        key is >= 0 and < EdgeCaseKeys.FirstSpecial || Keeps(key < 0 ? BinaryKeys : SpecialKeys) ? key : 0;
 
     /// <summary>A range that ends at <c>k10</c> or later is empty, because keys are ordered as text.</summary>
     private (int Key, int Count) RangeOf(int key, int count) =>
-        KeyOf(key) is var first && (first + count <= AllKeys || Keeps(Validation))
+        KeyOf(key) is var first && (first >= AllKeys || first + count <= AllKeys || Keeps(Validation))
             ? (first, count)
             : (first, AllKeys - first);
 

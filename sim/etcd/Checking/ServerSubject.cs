@@ -20,6 +20,10 @@ internal sealed class ServerSubject(SimWorld world, SimMachine server, Func<Mach
     public override IEnumerable<SimProcess> Processes => [server.Process];
 
     /// <inheritdoc/>
+    public override IEnumerable<string> Abandoned =>
+        Network.ServerOf(server.Name) is { Process.IsAlive: true } listener ? listener.Abandoned : [];
+
+    /// <inheritdoc/>
     public override async Task<(SimProcess, CallInvoker)> ConnectAsync(int client)
     {
         CallInvoker? invoker = null;

@@ -10,7 +10,8 @@ namespace Vigil.Sim.Etcd;
 /// <param name="world">The world of the execution.</param>
 /// <param name="process">The process that makes the calls.</param>
 /// <param name="server">The connection.</param>
-internal sealed class StoreProbe(SimWorld world, SimProcess process, CallInvoker server)
+/// <param name="skipsRevisions">Whether a new store can be at any revision.</param>
+internal sealed class StoreProbe(SimWorld world, SimProcess process, CallInvoker server, bool skipsRevisions)
 {
     private const int MaxAttempts = 120;
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
@@ -32,7 +33,7 @@ internal sealed class StoreProbe(SimWorld world, SimProcess process, CallInvoker
     {
         var all = ModelMapping.ToApi(new Model.RangeRequest(EdgeCaseKeys.RangeOf(0, Narrowing.AllKeys)));
         var read = await new KV.KVClient(server).RangeAsync(all, cancellationToken: stop);
-        if (ModelMapping.RevisionOf(read.Header) != 1 || read.Kvs.Count > 0)
+        if ((ModelMapping.RevisionOf(read.Header) != 1 && !skipsRevisions) || read.Kvs.Count > 0)
         {
             throw new InvalidOperationException(
                 $"The check needs an empty store at revision 1, but it found {read.Kvs.Count} keys at revision "

@@ -28,6 +28,10 @@ internal abstract class Subject(SimWorld world) : IServers
     /// <summary>Whether faults happen beside those of the workload.</summary>
     public virtual bool HasOtherFaults => world.Disturbances.Exists(static faults => !faults.IsCompleted);
 
+    /// <inheritdoc cref="SimServer.Abandoned"/>
+    /// <remarks>An adapter has no handlers, and doesn't have to observe the token of a watch.</remarks>
+    public virtual IEnumerable<string> Abandoned => [];
+
     /// <inheritdoc/>
     public abstract IEnumerable<SimProcess> Processes { get; }
 

@@ -46,6 +46,9 @@ internal abstract class ConformanceCheck
     /// <summary>The servers.</summary>
     protected abstract IServers Servers { get; }
 
+    /// <summary>Whether no fault and no election can delay a response.</summary>
+    protected virtual bool IsUndisturbed => Workload is { Faults.Count: 0, World.Members: 0 };
+
     /// <summary>Returns the network that a workload is drawn for.</summary>
     public static LinkOptions LinkOf(WorldOptions world) => new()
     {
@@ -113,11 +116,19 @@ internal abstract class ConformanceCheck
     {
     }
 
+    /// <summary>Adds what the store may have done without a client's request.</summary>
+    protected virtual ExecutionHistory Complete(ExecutionHistory history) => history;
+
     /// <summary>Passes the history to the oracle.</summary>
     /// <param name="hasOneMember">Whether no watch can be served by a member that lags behind.</param>
     protected (ExecutionHistory History, Verdict Verdict) Judge(bool hasOneMember)
     {
-        var history = History.Finish(FinalRevision, _hasConverged);
+        var history = Complete(History.Finish(FinalRevision, _hasConverged));
+        if (IsUndisturbed && StallCheck.Find(Workload, history) is { } stall)
+        {
+            Fail(stall);
+        }
+
         var verdict = new HistoryOracle(new OracleOptions { SingleMember = hasOneMember }).Judge(history);
         verdict.RequireDecision(Fail);
         return (history, verdict);

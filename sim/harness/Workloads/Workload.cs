@@ -20,12 +20,16 @@ internal sealed record Workload(
 
     /// <summary>The longest pause of a watch's reader after a response.</summary>
     internal TimeSpan LongestRest => TimeSpan.FromMilliseconds(
-        Clients.SelectMany(client => client.Steps).Concat(Faults.Select(fault => fault.Request)).Max(step => step switch
-        {
-            WatchStep watch => watch.RestMs,
-            StreamStep stream => stream.Watches[0].RestMs,
-            _ => (int?)0,
-        }) ?? 0);
+        Clients.SelectMany(client => client.Steps).Concat(Faults.Select(fault => fault.Request))
+            .Select(RestMsOf).DefaultIfEmpty().Max());
+
+    /// <summary>The pause of a step's reader after a response, in milliseconds; 0 if the step starts no watch.</summary>
+    internal static int RestMsOf(ScriptStep? step) => step switch
+    {
+        WatchStep watch => watch.RestMs,
+        StreamStep stream => stream.Watches[0].RestMs,
+        _ => 0,
+    };
 }
 
 /// <summary>The script of one client.</summary>

@@ -22,6 +22,9 @@ internal sealed record ExecutionHistory(
     /// <summary>The snapshots that watches received in place of compacted history, in order.</summary>
     public IReadOnlyList<SnapshotRecord> Snapshots { get; init; } = [];
 
+    /// <summary>The most revision numbers that the store may have skipped; 0 if each write takes the next.</summary>
+    public int MaxSkippedRevisions { get; init; }
+
     /// <summary>The hashes that members reported of their key-value history, in order.</summary>
     public IReadOnlyList<HashRecord> Hashes { get; init; } = [];
 

@@ -87,6 +87,10 @@ internal sealed class SimClient(
     public void CheckNotified(long newest, bool answersRequests = true) =>
         _readers.ForEach(reader => reader.CheckNotified(newest, answersRequests));
 
+    /// <inheritdoc cref="StreamConsumer.CheckProgressAsync"/>
+    public Task CheckProgressAsync(long newest, TimeSpan time) =>
+        Task.WhenAll(_readers.OfType<StreamConsumer>().Select(stream => stream.CheckProgressAsync(newest, time)));
+
     /// <summary>Stops every running watch and waits until they have ended.</summary>
     public async Task StopWatchesAsync()
     {

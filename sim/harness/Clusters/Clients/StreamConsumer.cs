@@ -24,10 +24,11 @@ internal sealed class StreamConsumer(
 {
     /// <summary>Stands in <see cref="_unsent"/> for an invalid watch.</summary>
     private const int Invalid = -1;
+    private const int ProgressAttempts = 5;
     private const int MinPauseMs = 20;
     private const int MaxPauseMs = 1_000;
 
-    private readonly Dictionary<WatchRecord, StreamWatch> _watches = [];
+    private readonly List<WatchRecord> _records = [];
     private readonly SortedDictionary<long, StreamWatch> _live = [];
 
     /// <summary>The creations to send: the index of each new watch, or a watch that resumes.</summary>
@@ -38,7 +39,10 @@ internal sealed class StreamConsumer(
 
     /// <summary>The indexes of ended watches that are to be created again.</summary>
     private readonly Queue<int> _again = [];
-    private PendingWatchRequests _owed = new(!step.Resumes, fail);
+    private Model.OwedResponses<Owed> _owed = new(isOrdered: !step.Resumes);
+
+    /// <summary>The requests of the current stream; null before the first.</summary>
+    private RequestWriter? _requests;
     private int _responses;
     private int _pauseMs = MinPauseMs;
     private bool _hasCanceled;
@@ -49,6 +53,9 @@ internal sealed class StreamConsumer(
     /// <summary>The newest revision that the server has reported, and the highest requested start revision.</summary>
     private long _seen;
     private long _latestStart;
+
+    /// <summary>The revision of the last response to a progress request.</summary>
+    private long _progress;
 
     /// <summary>Measures the pauses between streams.</summary>
     public required TimeProvider Clock { get; init; }
@@ -68,6 +75,9 @@ internal sealed class StreamConsumer(
     private bool MayEndAnyhow => step.Resumes && OnUnimplemented is not null;
 
     private bool Pipelines => step is { Pipelines: true, Resumes: false };
+
+    /// <summary>The watches whose creation is pending.</summary>
+    private IEnumerable<StreamWatch> Requested => _owed.Pending.Select(static owed => owed.Watch).OfType<StreamWatch>();
 
     public async Task RunAsync(CancellationToken stop)
     {
@@ -96,7 +106,7 @@ internal sealed class StreamConsumer(
         {
             // Also after an unexpected response: nothing more is read, so the server owes these watches nothing.
             _live.Clear();
-            _watches.Keys.Where(static record => record.IsLive).ToList().ForEach(history.Closed);
+            _records.FindAll(static record => record.IsLive).ForEach(history.Closed);
         }
     }
 
@@ -116,20 +126,35 @@ internal sealed class StreamConsumer(
         }
     }
 
+    /// <summary>Checks, long after the last write, that a stream that requests progress gets it.</summary>
+    /// <remarks>
+    /// etcd drops a request while a watch is behind, or starts after the store's revision. The request is therefore
+    /// repeated, and such a start needs no response.
+    /// </remarks>
+    /// <param name="newest">The store's revision.</param>
+    /// <param name="time">The time for all attempts.</param>
+    public async Task CheckProgressAsync(long newest, TimeSpan time)
+    {
+        for (var attempt = 0; IsOwed() && attempt < ProgressAttempts; attempt++)
+        {
+            RequestProgress();
+            await Task.Delay(time / ProgressAttempts, Clock);
+        }
+
+        if (IsOwed())
+        {
+            fail(
+                Law.ProgressNotified,
+                $"The stream of {_live.Values.First().Record} requested progress {ProgressAttempts} times while the "
+                + $"store was idle at revision {newest}, but got no response with that revision.");
+        }
+
+        bool IsOwed() =>
+            step.AsksEvery > 0 && _progress < newest && _live.Count > 0 && _live.Values.All(one => one.Start <= newest);
+    }
+
     private static bool IsCancellation(Exception failure) =>
         failure is OperationCanceledException or RpcException { StatusCode: StatusCode.Cancelled };
-
-    private static async Task WhileOpenAsync(Task writes, CancellationToken stop)
-    {
-        try
-        {
-            await writes;
-        }
-        catch (RpcException e) when (e.StatusCode == StatusCode.Cancelled && !stop.IsCancellationRequested)
-        {
-            // The server has ended the call. Its status is checked when it is read.
-        }
-    }
 
     /// <summary>Reads one stream to its end, and returns whether its watches are to resume.</summary>
     private async Task<bool> ReadAsync(CallInvoker server, CancellationToken stop)
@@ -139,15 +164,16 @@ internal sealed class StreamConsumer(
         try
         {
             using var call = new Watch.WatchClient(server).Watch(new CallOptions(cancellationToken: stop));
-            await WhileOpenAsync(CreateAsync(call.RequestStream, stop), stop);
+            _requests = new RequestWriter(call.RequestStream, stop);
+            SendCreations();
             while (await call.ResponseStream.MoveNext(stop))
             {
                 if (fragments.Join(call.ResponseStream.Current) is { } whole)
                 {
-                    Record(whole);
+                    CheckOrder(() => Record(whole));
                 }
 
-                await WhileOpenAsync(RequestAsync(call.RequestStream, stop), stop);
+                SendRequests();
                 await pauses.RestAsync(step.Watches[0]);
             }
         }
@@ -156,12 +182,11 @@ internal sealed class StreamConsumer(
             OnUnimplemented?.Invoke($"WatchRequest ({failure.Status.Detail})");
             return false;
         }
-        catch (Exception e) when (e is RpcException or OperationCanceledException or InvalidOperationException
-            || BrokenConnection.Ended(e))
+        catch (Exception e) when (RequestWriter.IsEndOfCall(e))
         {
             if (stop.IsCancellationRequested && pauses.IsHurried && IsCancellation(e))
             {
-                _owed.CheckAllAnswered();
+                CheckOrder(_owed.Idle);
             }
 
             // A stream can break or be stopped, and learners serve no watches.
@@ -169,6 +194,7 @@ internal sealed class StreamConsumer(
                 && !StatusCheck.IsOfLearner(failure) ? $"with {failure.Status}" : null;
         }
 
+        await (_requests?.Writing ?? Task.CompletedTask);
         if (ending is not null && !MayEndAnyhow)
         {
             fail(Law.InvariantHeld, $"A watch stream ended {ending}, though nobody had canceled it.");
@@ -177,37 +203,54 @@ internal sealed class StreamConsumer(
         return step.Resumes && !stop.IsCancellationRequested;
     }
 
+    /// <summary>Reports a violation of the order of responses. The stream is read further.</summary>
+    private void CheckOrder(Action check)
+    {
+        try
+        {
+            check();
+        }
+        catch (Model.WatchViolationException violation)
+        {
+            fail(Law.Of(violation), violation.Message);
+        }
+    }
+
     /// <summary>Moves the watches of a broken stream to <see cref="_unsent"/>; false if there are none.</summary>
     private bool PrepareResume()
     {
-        var pending = _owed.Records.Select(record => _watches[record]).ToLookup(static watch => watch.MayBeRefused);
-        var live = _live.ToLookup(one => _owed.Cancels(one.Key), static one => one.Value);
+        var pending = Requested.ToLookup(static watch => watch.MayBeRefused);
+        var live = _live.ToLookup(one => IsCanceling(one.Key), static one => one.Value);
         List<StreamWatch> resumed = [.. live[false], .. pending[false]];
         live[true].Concat(pending[true]).ToList().ForEach(watch => history.Closed(watch.Record));
         resumed.ForEach(watch => history.Reconnected(watch.Record));
         _unsent.InsertRange(0, resumed.Select(static watch => (watch.Place, false, (StreamWatch?)watch)));
         _live.Clear();
-        _owed = new(isOrdered: false, fail);
+        _owed = new(isOrdered: false);
         return _unsent.Count > 0;
     }
 
     private long IdOf(int place) => step.ChoosesIds ? 7 * (place + 1) : place;
 
+    private bool IsCreating(long id) => _owed.Pending.Any(owed => owed.Watch is not null && owed.Id == id);
+
+    private bool IsCanceling(long id) => _owed.Pending.Any(owed => owed.Cancels(id));
+
     /// <summary>Sends the creations that don't have to wait for a response.</summary>
-    private async Task CreateAsync(IClientStreamWriter<WatchRequest> requests, CancellationToken stop)
+    private void SendCreations()
     {
-        while (_unsent is [var (place, mayBeRefused, resumed), ..] && !(step.Resumes && _owed.Records.Any()))
+        while (_unsent is [var (place, mayBeRefused, resumed), ..] && !(step.Resumes && Requested.Any()))
         {
             _unsent.RemoveAt(0);
-            var request = place == Invalid ? Refuse() : Create(resumed ?? Start(place), mayBeRefused);
-            await requests.WriteAsync(request, stop);
+            _requests?.Send(place == Invalid ? Refuse() : Create(resumed ?? Start(place), mayBeRefused));
         }
     }
 
     private StreamWatch Start(int place)
     {
         var (record, options) = start(step.Watches[place]);
-        return _watches[record] = new StreamWatch(place, record, options);
+        _records.Add(record);
+        return new StreamWatch(place, record, options);
     }
 
     private WatchRequest Create(StreamWatch watch, bool mayBeRefused)
@@ -217,7 +260,7 @@ internal sealed class StreamConsumer(
         request.CreateRequest.WatchId = step.ChoosesIds ? id : 0;
         watch.MayBeRefused = mayBeRefused;
         _latestStart = Math.Max(_latestStart, request.CreateRequest.StartRevision);
-        _owed.Create(step.ChoosesIds ? id : null, watch.Record, mayBeRefused);
+        _owed.Add(new Owed(step.ChoosesIds ? id : null, watch, mayBeRefused));
         _wanted.Add(id);
         return request;
     }
@@ -227,7 +270,7 @@ internal sealed class StreamConsumer(
     {
         var key = Google.Protobuf.ByteString.CopyFromUtf8("z");
         var end = Google.Protobuf.ByteString.CopyFromUtf8("a");
-        _owed.Refused();
+        _owed.Add(new Owed(Id: null, Watch: null, MayBeRefused: true));
         var create = step.Watches.Count > 2
             ? new WatchCreateRequest { Key = end, RangeEnd = key, StartRevision = -1 }
             : new WatchCreateRequest { Key = key, RangeEnd = end };
@@ -235,10 +278,10 @@ internal sealed class StreamConsumer(
     }
 
     /// <summary>Requests progress periodically, and cancels or recreates watches.</summary>
-    private async Task RequestAsync(IClientStreamWriter<WatchRequest> requests, CancellationToken stop)
+    private void SendRequests()
     {
         _responses++;
-        await CreateAsync(requests, stop);
+        SendCreations();
         if (pauses.IsHurried)
         {
             // A response to a request sent now could still be under way when all responses must have arrived.
@@ -248,47 +291,47 @@ internal sealed class StreamConsumer(
         while (_again.TryDequeue(out var place))
         {
             // Another watch can have the ID by now.
-            if (!_live.ContainsKey(IdOf(place)) && !_owed.MayCreate(IdOf(place)))
+            if (!_live.ContainsKey(IdOf(place)) && !IsCreating(IdOf(place)))
             {
                 _recreated++;
                 history.Recreated();
                 _unsent.Add((place, false, null));
-                await CreateAsync(requests, stop);
+                SendCreations();
             }
         }
 
         var asks = step.AsksEvery > 0 && _responses % step.AsksEvery == 0 && _responses < 20 * step.AsksEvery;
         for (var left = !asks ? 0 : Pipelines ? 2 : 1; left > 0; left--)
         {
-            await RequestProgressAsync(requests, stop);
+            RequestProgress();
         }
 
         if (step.CancelsAfter > 0 && _responses >= step.CancelsAfter && !_hasCanceled && FindFirst() is { } id)
         {
             _hasCanceled = true;
             _wanted.Remove(id);
-            _owed.Cancel(id);
-            await requests.WriteAsync(new() { CancelRequest = new WatchCancelRequest { WatchId = id } }, stop);
+            _owed.Add(new Owed(id, Watch: null, MayBeRefused: false));
+            _requests?.Send(new() { CancelRequest = new WatchCancelRequest { WatchId = id } });
 
             // The server frees the ID as soon as it reads the cancellation, before the client gets a response.
             _unsent.AddRange(Pipelines && step.ChoosesIds ? [(0, false, null), (Invalid, true, null)] : []);
-            await CreateAsync(requests, stop);
+            SendCreations();
         }
     }
 
     /// <summary>Returns the ID of the first watch; null if it can't be canceled now.</summary>
     private long? FindFirst() => step.Resumes
-        ? _live.Where(one => one.Value.Place == 0 && !_owed.MayCreate(one.Key)).Max(static one => (long?)one.Key)
+        ? _live.Where(one => one.Value.Place == 0 && !IsCreating(one.Key)).Max(static one => (long?)one.Key)
         : _responses == step.CancelsAfter && _wanted.Contains(IdOf(0)) ? IdOf(0) : null;
 
-    private async Task RequestProgressAsync(IClientStreamWriter<WatchRequest> requests, CancellationToken stop)
+    private void RequestProgress()
     {
         // While a watch waits for a future revision, there is no response. Only a stream that resumes needs none.
         if (step.Resumes || _latestStart <= _seen + 1)
         {
-            _owed.Progress(_seen);
+            _owed.AddProgress(_seen);
             history.Note($"client {client}", static () => "requests progress for its stream");
-            await requests.WriteAsync(new WatchRequest { ProgressRequest = new WatchProgressRequest() }, stop);
+            _requests?.Send(new() { ProgressRequest = new WatchProgressRequest() });
         }
     }
 
@@ -297,9 +340,9 @@ internal sealed class StreamConsumer(
         (_seen, _pauseMs) = (Math.Max(_seen, response.Header?.Revision ?? 0), MinPauseMs);
         if (response is { Created: true, Canceled: true, CompactRevision: 0 })
         {
-            if (_owed.OnRefused() is { } refused)
+            if (_owed.Take("a rejection", static owed => owed.MayBeRefused).Owed.Watch is { } refused)
             {
-                history.Closed(refused);
+                history.Closed(refused.Record);
             }
         }
         else if (response.Created)
@@ -309,9 +352,10 @@ internal sealed class StreamConsumer(
         else if (response.WatchId == -1)
         {
             // Without an order of responses, progress says nothing about a watch that the server may have removed.
-            _owed.OnProgress(ModelMapping.RevisionOf(response.Header));
-            _live.Where(one => !step.Resumes || !_owed.Cancels(one.Key)).ToList()
+            _progress = ModelMapping.RevisionOf(response.Header);
+            _live.Where(one => !step.Resumes || !IsCanceling(one.Key)).ToList()
                 .ForEach(one => Deliver(one.Value, response));
+            _owed.TakeProgress(_progress);
         }
         else if (_live.TryGetValue(response.WatchId, out var watch))
         {
@@ -330,21 +374,24 @@ internal sealed class StreamConsumer(
 
     private void OnCreated(WatchResponse response)
     {
-        _owed.BeforeCreated(ModelMapping.RevisionOf(response.Header));
-        if (_owed.OnCreated(response.WatchId) is not { } record)
+        var id = response.WatchId;
+        var (owed, overtaken) =
+            _owed.Take($"the creation of watch {id}", one => one.Watch is not null && (one.Id ?? id) == id);
+        var watch = owed.Watch ?? throw Seams.Invariant.Unreachable("A creation has no watch.");
+        if (watch.Record.Request.StartRevision > ModelMapping.RevisionOf(response.Header) + 1)
         {
-            return;
+            _owed.CreatedInFuture(overtaken, mayBeReached: true);
         }
 
-        _watches[record].OnCreated(response, history);
-        if (!_live.TryAdd(response.WatchId, _watches[record]))
+        watch.OnCreated(response, history);
+        if (!_live.TryAdd(id, watch))
         {
-            fail(Law.AnsweredInOrder, $"The server created watch {response.WatchId} while another watch had that ID.");
-            history.Closed(record);
+            fail(Law.AnsweredInOrder, $"The server created watch {id} while another watch had that ID.");
+            history.Closed(watch.Record);
         }
         else if (response.CompactRevision > 0 || response.Events.Count > 0)
         {
-            Deliver(_watches[record], response);
+            Deliver(watch, response);
         }
     }
 
@@ -368,18 +415,23 @@ internal sealed class StreamConsumer(
         _live.Remove(id);
         if (isCompacted)
         {
-            _owed.OnCompacted(id);
+            // A cancellation under way finds no such watch and gets no response, unless a creation precedes it.
+            if (_owed.Pending.FirstOrDefault(owed => owed.Id == id) is { } next && next.Cancels(id))
+            {
+                _owed.Withdraw(next);
+            }
+
             _wanted.Remove(id);
             history.Compacted(watch, response.CompactRevision);
         }
-        else if (step.Resumes && !_owed.Cancels(id))
+        else if (step.Resumes && !IsCanceling(id))
         {
             history.Canceled(watch, response.CancelReason);
         }
         else
         {
-            _owed.OnCanceled(id);
             history.Closed(watch);
+            _owed.Take($"the cancellation of watch {id}", owed => owed.Cancels(id));
         }
 
         // Reuse the ID, to check that no response for the old watch reaches the new one. etcd frees an ID only when the
@@ -389,6 +441,19 @@ internal sealed class StreamConsumer(
         {
             _again.Enqueue((int)(id / 7) - 1);
         }
+    }
+
+    /// <summary>The response that a creation or a cancellation needs.</summary>
+    /// <param name="Id">The watch's ID; null if the server chooses it.</param>
+    /// <param name="Watch">The watch to create; null for an invalid watch and for a cancellation.</param>
+    /// <param name="MayBeRefused">Whether the response may be a rejection.</param>
+    private sealed record Owed(long? Id, StreamWatch? Watch, bool MayBeRefused)
+    {
+        public bool Cancels(long id) => Watch is null && Id == id;
+
+        public override string ToString() => Watch is not null ? $"the creation of {Watch.Record}"
+            : MayBeRefused ? "a rejection"
+            : $"the cancellation of watch {Id}";
     }
 }
 

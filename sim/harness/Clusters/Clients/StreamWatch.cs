@@ -23,6 +23,9 @@ internal sealed class StreamWatch(int place, WatchRecord record, ClientWatchOpti
     /// <summary>Whether it has received anything since the faults ended.</summary>
     public bool WasHeard { get; set; }
 
+    /// <summary>The revision at which it was created last.</summary>
+    public long Start { get; private set; }
+
     /// <summary>The revision at which it would resume; 0 until a watch from now is created.</summary>
     private long Next { get; set; } = options.StartRevision;
 
@@ -33,7 +36,8 @@ internal sealed class StreamWatch(int place, WatchRecord record, ClientWatchOpti
     public void OnCreated(Api.WatchResponse response, HistoryRecorder history)
     {
         var revision = ModelMapping.RevisionOf(response.Header);
-        (Next, MayBeRefused) = (Next == 0 ? revision + 1 : Next, false);
+        Start = Next = Next == 0 ? revision + 1 : Next;
+        MayBeRefused = false;
         record.Sources.Add((response.Header.MemberId, response.Header.RaftTerm));
         if (!record.Items.Any(static item => item is WatchCreated))
         {

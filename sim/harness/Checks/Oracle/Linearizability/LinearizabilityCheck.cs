@@ -99,7 +99,7 @@ internal sealed class LinearizabilityCheck
         }
 
         var mayEndEarly = _leniency == LeaseLeniency.EndsEarly;
-        if (RevisionSweep.Run(_history.Operations, seen, watches, mayEndEarly, out var sweep) is { } violation)
+        if (RevisionSweep.Run(_history, seen, watches, mayEndEarly, out var sweep) is { } violation)
         {
             return new Certificate { Violation = violation, UnknownWrites = sweep.UnknownWrites };
         }

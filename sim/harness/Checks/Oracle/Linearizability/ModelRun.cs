@@ -111,13 +111,30 @@ internal sealed class ModelRun
             return WritePinned(_fillers, pinned);
         }
 
-        return Guess(_fillers, _fillers.CandidatesAt(_revision, _state));
+        var guess = _fillers.CandidatesAt(_revision, _state);
+        var isUnobserved = _fillers.PairsAt(_revision) is null && _fillers.CreatedAt(_revision) is null;
+        return _sweep.MaxSkipped > 0 && isUnobserved ? Skip(_fillers, guess) : Guess(_fillers, guess);
     }
+
+    /// <summary>Guesses first that the store has skipped the revision. Backtracking tries the writes.</summary>
+    private ModelRunFailure? Skip(Fillers fillers, WriterGuess guess)
+    {
+        _guesses.Push(guess);
+        _state = _state.Written(_state.Newest, _state.Keys);
+        (_writers[_revision], _changes[_revision]) = (-1, []);
+        return CheckState() ?? CheckLaterPairs(fillers);
+    }
+
+    /// <summary>Before its first write, a transaction can report any of the revisions that its store skips.</summary>
+    private static Response WithoutInnerRevisions(Response response) => response is TxnResponse txn
+        ? txn with { Responses = [.. txn.Responses.Select(one => WithoutInnerRevisions(one) with { Revision = 0 })] }
+        : response;
 
     private ModelRunFailure? Write(int operation)
     {
         var (request, response) = (_operations[operation].Request, _operations[operation].Outcome.Response);
         var result = Step(request);
+        response = response is not null && _sweep.MaxSkipped > 0 ? WithoutInnerRevisions(response) : response;
         if (response is null || result.Changes.Count == 0
             || !ResponseMatch.IsEqual(request, result.Response, response, out var key))
         {

@@ -39,6 +39,9 @@ internal sealed class RevisionSweep
     /// <summary>The number of holes: revisions without a known writer.</summary>
     public int Holes { get; private set; }
 
+    /// <inheritdoc cref="ExecutionHistory.MaxSkippedRevisions"/>
+    public int MaxSkipped { get; private init; }
+
     /// <summary>The number of writes with an unknown outcome.</summary>
     public int UnknownWrites { get; private set; }
 
@@ -49,7 +52,7 @@ internal sealed class RevisionSweep
     public bool IsLimited(int operation) => _latest[operation] != long.MaxValue;
 
     /// <summary>Examines the operations in a single pass over time.</summary>
-    /// <param name="operations">The operations, in order of invocation.</param>
+    /// <param name="history">The history.</param>
     /// <param name="seenRevision">The largest revision observed other than by operations; 0 for none.</param>
     /// <param name="watches">
     /// The trusted watches. Deletions that they delivered before a lease's TTL had passed were not caused by its
@@ -59,13 +62,13 @@ internal sealed class RevisionSweep
     /// <param name="sweep">The results; complete only when there is no violation.</param>
     /// <returns>The first violation that no order of writes can explain; null when there is none.</returns>
     public static Violation? Run(
-        IReadOnlyList<Operation> operations,
+        ExecutionHistory history,
         long seenRevision,
         IReadOnlyList<WatchRecord> watches,
         bool mayEndEarly,
         out RevisionSweep sweep)
     {
-        sweep = new RevisionSweep(operations, watches, mayEndEarly);
+        sweep = new(history.Operations, watches, mayEndEarly) { MaxSkipped = history.MaxSkippedRevisions };
         var writes = sweep.Classify();
         sweep.LastRevision = Math.Max(sweep.LastRevision, seenRevision);
         return sweep.CheckTime() ?? sweep.CheckCount(writes) ?? sweep.PlaceWrites();
@@ -200,13 +203,14 @@ internal sealed class RevisionSweep
 
     private Violation? CheckCount(int writes)
     {
-        if (LastRevision - 1 <= (long)writes + UnknownWrites)
+        if (LastRevision - 1 <= (long)writes + UnknownWrites + MaxSkipped)
         {
             return null;
         }
 
         var text = $"Revision {LastRevision} was observed, but at most {writes + UnknownWrites} writes happened"
-            + $" ({writes} acknowledged, {UnknownWrites} unknown), and the first takes revision 2.";
+            + $" ({writes} acknowledged, {UnknownWrites} unknown), and "
+            + (MaxSkipped == 0 ? "the first takes revision 2." : $"at most {MaxSkipped} numbers can be skipped.");
         return new Violation(Law.LinearizableRevisions, text) { Revision = LastRevision };
     }
 
