@@ -16,6 +16,9 @@ internal sealed class ObservedLink(SimEtcd etcd, EtcdApp app) : Interceptor
     /// <summary>The speed of unary responses; 0 for no limit.</summary>
     public int BytesPerSecond { get; set; }
 
+    /// <summary>The time that each watch response takes, in seconds.</summary>
+    public double WatchSeconds { get; set; }
+
     /// <summary>Runs before a unary response is returned. It can change the response, or throw.</summary>
     public Func<object, Task> OnResponse { get; set; } = static _ => Task.CompletedTask;
 
@@ -105,6 +108,7 @@ internal sealed class ObservedLink(SimEtcd etcd, EtcdApp app) : Interceptor
         {
             while (await received.MoveNext(cancellationToken))
             {
+                await link.WaitAsync(link.WatchSeconds);
                 link.WatchEvents += (Current as WatchResponse)?.Events.Count ?? 0;
                 if (Current is not WatchResponse response || !link.Withholds(response))
                 {

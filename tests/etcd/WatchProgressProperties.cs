@@ -97,6 +97,38 @@ public sealed class WatchProgressProperties
             Assert.Equal(overtaken.Header.Revision, (await first).Events[0].Kv.ModRevision);
         });
 
+    /// <summary>A watch of the next revision keeps etcd from reporting progress, so a timer creates it again.</summary>
+    [EtcdProperty(Members = 1, Faults = EtcdFaults.None, Executions = 60)]
+    public Task Writes_during_the_repeated_creation_of_a_watch_arrive_once(SimEtcd etcd) =>
+        ObservedLink.RunAsync(etcd, async link =>
+        {
+            link.WatchSeconds = link.Choose("link", 0, 0.05, 0.2);
+            await using var client = link.Connect();
+            var lagging = client.Watch(ClientWatchOptions.For("last"));
+            var last = lagging.FirstAsync(static response => response.Events.Count > 0).AsTask();
+            await link.WaitAsync(seconds: 1);
+            var options = Quiet with { StartRevision = await WriteAsync(client) + 1 };
+            var delivered = client.WatchAsync(options).SelectMany(static response => response.Events)
+                .TakeWhile(static change => !change.Kv.Value.IsEmpty).Select(static change => change.Kv.ModRevision)
+                .ToListAsync().AsTask();
+            await link.WaitAsync(seconds: 1);
+
+            // Without a request, the periodic check of the stream asks for progress after 10 seconds.
+            await (link.Choose("asks", true, false) ? lagging.RequestProgressAsync() : link.WaitAsync(seconds: 8));
+            List<long> written = [];
+            while (written.Count < 3)
+            {
+                await link.WaitAsync(link.Choose("pause", 0, 0.05, 0.1, 0.125, 0.3));
+                written.Add((await client.PutAsync("quiet/flag", "on")).Header.Revision);
+            }
+
+            await link.WaitAsync(seconds: 2);
+            await client.PutAsync("quiet/flag", "");
+            await client.PutAsync("last", "");
+            await last;
+            Assert.Equal(written, await delivered);
+        });
+
     private static async Task<long> WriteAsync(VigilClient client)
     {
         await client.PutAsync("other", "1");

@@ -10,10 +10,12 @@ namespace Vigil.Sim.Suites;
 /// <summary>
 /// Calls the store as a library, with requests from the schema and watches that are read at any time. Wherever a call
 /// or a timer releases the store's lock, other calls may run to their end, as those of another thread could.
+/// A read can also be interrupted by younger reads, which are interrupted in turn.
 /// </summary>
 internal sealed class StoreTest : IStoreTarget
 {
     private const int MaxScrubSteps = 20;
+    private const int MaxYoungerReads = 2;
 
     private static readonly int[] Lengths = [20, 40, 80, 160];
     private static readonly int[] Weights = [0, 1, 1, 3];
@@ -36,6 +38,7 @@ internal sealed class StoreTest : IStoreTarget
 
     /// <summary>The call that others interrupt; null between calls.</summary>
     private Request? _interrupted;
+    private int _youngerReads;
 
     private StoreTest(SimWorld world)
     {
@@ -135,8 +138,27 @@ internal sealed class StoreTest : IStoreTarget
         Call(ModelMapping.FromApi(range), () => _store.Send(range.ToOp()));
     }
 
-    private void ReadSnapshot() =>
-        Call(new RangeRequest(Model.KeyRange.All), () => Unlimited().Send(new RangeOp(Core.KeyRange.All)));
+    /// <summary>Checks the keys or one lease of a snapshot, which must be those of one moment of the call.</summary>
+    private void ReadSnapshot()
+    {
+        Request request = _draw.Chance("lease of a snapshot", 30)
+            ? new LeaseKeepAliveRequest(1 + Below("snapshot lease", 3))
+            : new RangeRequest(Model.KeyRange.All);
+        Call(request, () => Unlimited().Send(request));
+    }
+
+    /// <summary>Compacts, and begins a read that needs less history than the read that it interrupts.</summary>
+    private void ReadYounger()
+    {
+        var all = new RangeRequest(Model.KeyRange.All);
+        Put();
+        Send(new CompactRequest(Now.Revision));
+        var isSnapshot = _draw.Chance("younger snapshot", 50);
+        _world.Log("store", () => $"begins a younger {(isSnapshot ? "snapshot" : "read")}");
+        _youngerReads++;
+        _runner.Interrupt(_store, () => Send(all, () => (isSnapshot ? Unlimited() : _store).Send(all)), Interrupt);
+        _youngerReads--;
+    }
 
     private WatchableStore Unlimited() => _store.Copy(new StoreOptions());
 
@@ -289,6 +311,12 @@ internal sealed class StoreTest : IStoreTarget
         foreach (var _ in _world.Repeat("interruption", others))
         {
             _draw.OneOf("call", _acts)();
+        }
+
+        var mayNest = _interrupted is RangeRequest && _timers is null && _youngerReads < MaxYoungerReads;
+        if (others > 0 && mayNest && _draw.Chance("younger read", 10))
+        {
+            ReadYounger();
         }
 
         if (others > 0 && _draw.Chance("drops everything", 10))

@@ -70,7 +70,7 @@ internal sealed class StoreRunner(IStoreTarget target, ModelStore model, Action<
     /// <summary>Runs other calls wherever a call releases the lock of a store, as another thread could.</summary>
     /// <param name="store">The store.</param>
     /// <param name="call">Makes the call, which must complete synchronously.</param>
-    /// <param name="others">Makes any number of other calls. They are not interrupted.</param>
+    /// <param name="others">Makes any number of other calls. To interrupt those, it calls this method.</param>
     public void Interrupt(WatchableStore store, Action call, Action others)
     {
         store.Lock.OnReleased = OnReleased;
