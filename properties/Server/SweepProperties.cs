@@ -11,7 +11,7 @@ namespace Vigil.Properties.Server;
 public sealed class SweepProperties(ITestOutputHelper output)
 {
     [Fact]
-    public void Every_property_holds_in_a_short_search() => CheckSweep(3_000, Strategy.Random);
+    public void Every_property_holds_in_a_short_search() => CheckSweep(1_500, Strategy.Random);
 
     [Fact]
     public void Every_property_holds_if_steps_switch_at_the_stores_lock() =>

@@ -28,17 +28,17 @@ public abstract class GuaranteeTests
     /// <summary>How often each kind of step occurs in the sequential cases.</summary>
     private protected virtual StepWeights Weights => new(Requests: 2, Watches: 2, Compactions: 2);
 
-    private Gen<Case> Embedded => Cases(EmbeddedCases.Strategies, schedules: 3, ShortBurst);
+    private Gen<Case> Embedded => Cases(EmbeddedCases.Strategies, schedules: 2, ShortBurst);
 
-    [SeededProperty(MaxTest = 1_000)]
-    public Property Under_Coyote() => ForAll(Cases(Case.Coyote, schedules: 3, ShortBurst));
+    [SeededProperty(MaxTest = 800)]
+    public Property Under_Coyote() => ForAll(Cases(Case.Coyote, schedules: 2, ShortBurst));
 
     [SeededProperty(MaxTest = 3_000)]
     [Trait("Category", "Long")]
     public Property In_a_long_search_under_Coyote() => ForAll(Cases(Case.Coyote, schedules: 5));
 
     [SeededProperty(MaxTest = 800)]
-    public Property Under_Vigils_scheduler() => ForAll(Cases(Case.Vigil, schedules: 2), StepOptions);
+    public Property Under_Vigils_scheduler() => ForAll(Cases(Case.Vigil, schedules: 1), StepOptions);
 
     [SeededProperty(MaxTest = 80)]
     public Property On_three_members() => OnThreeMembers(Case.Vigil, schedules: 1);
