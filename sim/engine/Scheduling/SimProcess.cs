@@ -73,8 +73,8 @@ internal sealed class SimProcess : ISpawner, IEntropy
     internal int TimersFired { get; set; }
 
     /// <summary>
-    /// Called at the end of a step that may have run the user's code: on machines, one that has accessed memory there,
-    /// and in fast mode, that of a timer. Null for no callback.
+    /// Called at the end of a step that has run the user's code. The fast mode can't tell, and calls it after each
+    /// timer. Null for no callback.
     /// </summary>
     internal Action? OnWork { get; set; }
 

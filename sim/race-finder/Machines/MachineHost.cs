@@ -70,7 +70,7 @@ internal sealed class MachineHost : IProgramHost, IDisposable
     public IEnumerable<(SimProcess Process, Task? Main)> Programs =>
         _states.Select(static state => (state.Key, state.Value.Main));
 
-    /// <summary>Whether the current step has accessed memory in the user's code.</summary>
+    /// <summary>Whether the current step has resumed the user's code, or has accessed memory there.</summary>
     public bool HasRunOwnCode { get; set; }
 
     /// <summary>Called in the first step.</summary>

@@ -83,7 +83,7 @@ internal sealed class MachineNarrator(Scheduler scheduler, Action<string, string
     /// <summary>Called when the task of an async method is about to resume.</summary>
     public int Resuming(object task)
     {
-        if (IsOwn(WaitDescription.MachineOf(task)) && scheduler.Current is { } lane)
+        if (IsOwn(task) && scheduler.Current is { } lane)
         {
             _tasks.TryAdd((Task)task, lane.Process);
         }
@@ -106,14 +106,16 @@ internal sealed class MachineNarrator(Scheduler scheduler, Action<string, string
         var awaited = waiting.SelectMany(static one => one.Chain.Skip(1))
             .Concat(WaitDescription.ChainOf(ControlledThreads.TestBody)).ToHashSet(ReferenceEqualityComparer.Instance);
         foreach (var (machine, wait) in waiting
-            .Where(one => !awaited.Contains(one.Task) && one.Chain.Select(WaitDescription.MachineOf).Any(IsOwn))
+            .Where(one => !awaited.Contains(one.Task) && one.Chain.Any(IsOwn))
             .Select(static one => (one.Process.Name, WaitDescription.Describe(one.Task, NameIfOwn))).Distinct())
         {
             tell(machine, Narrator.Still + wait);
         }
     }
 
-    private static bool IsOwn(object? method) => method is not null && TestLoadContext.IsOwn(method.GetType().Assembly);
+    /// <summary>Whether a task is that of an async method in the user's code.</summary>
+    public static bool IsOwn(object task) =>
+        WaitDescription.MachineOf(task) is { } method && TestLoadContext.IsOwn(method.GetType().Assembly);
 
     private static string NameIfOwn(object method) => IsOwn(method) ? SourceLines.OfStateMachine(method) : "";
 }

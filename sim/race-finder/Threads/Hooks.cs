@@ -348,9 +348,18 @@ internal sealed class Hooks(
             return Passes;
         }
 
-        return machines.OtherOwnerOf((Task)task) is { } owner ? Move(task, owner)
-            : scheduler.Observer is MachineNarrator narrator ? Do(task, narrator.Resuming)
-            : Passes;
+        if (machines.OtherOwnerOf((Task)task) is { } owner)
+        {
+            return Move(task, owner);
+        }
+
+        if (plan.IsInstrumented && !machines.HasRunOwnCode && scheduler.Scheduler.Current?.Process.OnWork is not null)
+        {
+            // A step such as the check of a lease may only call a package.
+            ControlledThread.RunInside(() => machines.HasRunOwnCode = MachineNarrator.IsOwn(task));
+        }
+
+        return scheduler.Observer is MachineNarrator narrator ? Do(task, narrator.Resuming) : Passes;
     }
 
     public override object? Variable(object? name, object? real) =>

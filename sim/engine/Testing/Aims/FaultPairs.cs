@@ -25,7 +25,7 @@ internal sealed class FaultPairs
     private const int Rounds = 3;
 
     /// <summary>After this many executions in which its call didn't occur, a pair is given up.</summary>
-    private const int MaxMisses = 3;
+    private const int MaxMisses = 5;
 
     private const int ExecutionsPerSample = 4;
     private const int MaxListed = 3;
