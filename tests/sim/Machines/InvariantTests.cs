@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Vigil.Sim.Testing;
 using Vigil.Tests.Support;
 using Xunit;
 
