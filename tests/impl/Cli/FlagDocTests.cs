@@ -36,11 +36,11 @@ public sealed partial class FlagDocTests
         Assert.Equal(ServeReading.Names().All, told);
     }
 
-    /// <summary>The docs and the warnings on stderr use the same words.</summary>
+    /// <summary>The docs and the errors on stderr use the same words.</summary>
     [Fact]
-    public void The_docs_describe_ignored_flags_as_the_program_does()
+    public void The_docs_describe_rejected_flags_as_the_program_does()
     {
-        foreach (var flag in EtcdFlags.All)
+        foreach (var flag in EtcdFlags.All.Where(flag => flag.IsRefused))
         {
             var row = Assert.Single(Rows, row => NamesIn(row[0]).SequenceEqual(flag.Names.Split(' ')));
             Assert.Equal(flag.Here, row[^1].Replace("`", "", StringComparison.Ordinal).Trim());
