@@ -118,7 +118,9 @@ internal sealed class ConsumerOracle(ClientScope scope, MessageTable messages)
         }
         catch (WatchViolationException repeated) when (repeated is { Rule: WatchRule.Unique, Unexpected: { } change })
         {
-            throw Violated(Law.Unique, $"A watch delivered {change}, although it had already passed that change.");
+            var passed = Of(Law.Unique, $"A watch delivered {change}, although it had already passed that change.");
+            throw new StateViolationException(
+                passed with { Guarantee = "A watch never delivers an event twice, or from before its start." });
         }
     }
 
