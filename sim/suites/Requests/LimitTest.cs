@@ -212,6 +212,17 @@ internal sealed class LimitTest
     private async Task AskAsync(int requests)
     {
         using var stream = _watch.Watch();
+
+        // Responses that were read must leave no trace in the count.
+        for (var left = _draw.Chance("earlier watches", 30) ? requests : 0; left > 0; left--)
+        {
+            await stream.RequestStream.WriteAsync(new() { CreateRequest = new() { Key = Bytes(1) } });
+            await stream.ResponseStream.MoveNext();
+            var id = stream.ResponseStream.Current.WatchId;
+            await stream.RequestStream.WriteAsync(new() { CancelRequest = new() { WatchId = id } });
+            await stream.ResponseStream.MoveNext();
+        }
+
         var writing = _world.Test.Spawn("asks", async () =>
         {
             try
