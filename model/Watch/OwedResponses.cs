@@ -35,7 +35,7 @@ internal sealed class OwedResponses<T>(bool isOrdered = true)
         }
     }
 
-    /// <summary>Removes one of the <see cref="Pending"/> responses, because its request turned out to need none.</summary>
+    /// <summary>Removes one of the <see cref="Pending"/> responses, because its request needs none.</summary>
     public void Withdraw(T response) =>
         _entries.RemoveAt(_entries.FindIndex(entry => ReferenceEquals(entry.Response, response)));
 

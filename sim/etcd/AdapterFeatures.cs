@@ -90,7 +90,7 @@ public enum AdapterFeatures
     /// <summary>A server keeps its data when its machine restarts.</summary>
     Restarts = 1 << 23,
 
-    /// <summary>A key can contain characters that SQL, patterns and paths treat specially, such as <c>_%*/</c>.</summary>
+    /// <summary>A key can contain characters that SQL, patterns and paths treat specially.</summary>
     SpecialKeys = 1 << 24,
 
     /// <summary>All features.</summary>

@@ -148,7 +148,8 @@ internal sealed class BlackBoxCheck : ConformanceCheck
         if (ViolationsOf(verdict).OrderByDescending(IsOfWaiting).FirstOrDefault() is { } first)
         {
             var advice = $" If the store lacks a feature that this execution used, exclude it: {used}.";
-            World.Fail(first.Law.Name, first.Message + (used == AdapterFeatures.None || IsOfWaiting(first) ? "" : advice));
+            var mayLackFeature = used != AdapterFeatures.None && !IsOfWaiting(first);
+            World.Fail(first.Law.Name, first.Message + (mayLackFeature ? advice : ""));
         }
 
         return history;

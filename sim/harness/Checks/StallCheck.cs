@@ -37,7 +37,7 @@ internal static class StallCheck
             : null;
     }
 
-    /// <summary>Returns the long times in which a watch got nothing, although its next event was acknowledged.</summary>
+    /// <summary>Returns the long times in which a watch got nothing, although its next event existed.</summary>
     private static IEnumerable<TimeSpan> FindSilences(WatchRecord watch, ExecutionHistory history) =>
         from pair in watch.Items.Zip(watch.Items.Select(static item => item.At).Prepend(watch.InvokedAt))
         where pair.First is WatchEvents && pair.First.At - pair.Second > MaxSilence

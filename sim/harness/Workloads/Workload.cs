@@ -23,7 +23,7 @@ internal sealed record Workload(
         Clients.SelectMany(client => client.Steps).Concat(Faults.Select(fault => fault.Request))
             .Select(RestMsOf).DefaultIfEmpty().Max());
 
-    /// <summary>The pause of a step's reader after a response, in milliseconds; 0 if the step starts no watch.</summary>
+    /// <summary>The pause of a step's reader after a response, in milliseconds; 0 if it has none.</summary>
     internal static int RestMsOf(ScriptStep? step) => step switch
     {
         WatchStep watch => watch.RestMs,
