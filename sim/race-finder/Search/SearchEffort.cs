@@ -11,7 +11,7 @@ internal sealed class SearchEffort(TimeSpan budget, bool resetsStatics)
     public static readonly TimeSpan Default = TimeSpan.FromSeconds(8);
 
     /// <summary>Typical costs, in microseconds.</summary>
-    private const double PerExecution = 1000, PerReload = 300_000, PerProcess = 20_000, PerStep = 10, PerUse = 0.5;
+    private const double PerExecution = 1000, PerReload = 300_000, PerProcess = 8000, PerStep = 10, PerUse = 0.5;
 
     private double _microseconds;
 
