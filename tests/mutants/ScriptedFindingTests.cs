@@ -5,6 +5,7 @@ using Vigil.Sim.Harness;
 using Vigil.Sim.Testing;
 using Vigil.Storage;
 using Vigil.Tests.Impl.Storage;
+using Vigil.Tests.Sim.Faults;
 using Xunit;
 
 namespace Vigil.Tests.Mutants;
@@ -120,30 +121,13 @@ public sealed class ScriptedFindingTests
             }
         }));
 
-    /// <summary>The remaining member crashes at many times after it has begun to remove its follower.</summary>
     [Theory]
     [InlineData("RemovalForgottenByLastVoter")]
     [InlineData("RemovalAnnouncedBeforeSync")]
+    [InlineData("LeaveAlone")]
     [Trait("Category", "Slow")]
-    public void The_last_voter_remembers_a_removal(string bug) => Check(bug, () =>
-        Enumerable.Range(1, 20).All(seed =>
-        {
-            var world = new WorldOptions { Members = 2, MemberSyncsMs = [100, 0], ThinksMs = 300 };
-            var move = new FaultStep(FaultKind.LeaderMove, FaultStep.Server, After: 0, LastsMs: 0) { WaitsMs = 5_000 };
-            var removal = new FaultStep(FaultKind.MemberReturn, FaultStep.Server, After: 0, LastsMs: 500)
-            {
-                Member = 1,
-                WaitsMs = 3_000,
-                Overlaps = true,
-            };
-            var crash = new FaultStep(FaultKind.Restart, FaultStep.Server, After: 0, LastsMs: 1_000)
-            {
-                WaitsMs = 25 * seed,
-            };
-            var client = new ClientScript([new PutStep(0, PrevKv: false), new SleepStep(12_000)]);
-            var workload = new Workload(world, [client], [move, removal, crash]);
-            return Execution.Run(workload, new ChoiceStream(new RandomWalk((ulong)seed)), default).Holds;
-        }));
+    public void The_last_voter_remembers_a_removal(string bug) =>
+        Check(bug, static () => TwoMemberRemovalTests.SurvivesCrashes(executions: 40));
 
     private static void Check(string bug, Func<bool> passes)
     {

@@ -289,23 +289,12 @@ internal sealed class ClusterNode : ICluster
     /// <inheritdoc/>
     public async ValueTask RemoveMemberAsync(ulong id, CancellationToken cancellationToken)
     {
-        if (id != Id)
-        {
-            await _changes.RemoveAsync(id, cancellationToken);
-            return;
-        }
-
-        // This machine may be switched off as soon as the request is answered. In a two-member cluster, the other
-        // member must have learned by then that it is the only voter, or it never will. So leadership moves to it
-        // first, and it commits the change itself; and messages on their way to the others get time to arrive.
-        var others = _machine.Membership.List().Where(member => !member.IsLearner && member.ID != Id).ToList();
-        if (Status.Leader == Id && others is [var other])
-        {
-            await _leader.MoveAsync(other.ID, cancellationToken);
-        }
-
         await _changes.RemoveAsync(id, cancellationToken);
-        await LongTimers.DelayAsync(_options.ElectionTimeout / 2, _parts.Time, cancellationToken);
+        if (id == Id)
+        {
+            // This machine may be switched off as soon as the request is answered, so its messages get time to arrive.
+            await LongTimers.DelayAsync(_options.ElectionTimeout / 2, _parts.Time, cancellationToken);
+        }
     }
 
     /// <inheritdoc/>

@@ -114,6 +114,20 @@ internal sealed class LeaderOperations(
         await PostAsync(new LeaderTransfer(id), 2 * options.ElectionTimeout, cancellationToken);
     }
 
+    /// <summary>Transfers leadership from a member that is to be removed, if only one other voter remains.</summary>
+    /// <remarks>
+    /// The last voter must commit the removal itself. Otherwise, it could miss the commit or forget it in a crash, and
+    /// would then wait forever for the vote of the removed member.
+    /// </remarks>
+    public async ValueTask MoveToLastVoterAsync(ulong removed, CancellationToken cancellationToken)
+    {
+        var others = machine.Membership.List().Where(member => !member.IsLearner && member.ID != removed).ToList();
+        if (node.Status.Leader == removed && others is [var last])
+        {
+            await PostAsync(new LeaderTransfer(last.ID), 2 * options.ElectionTimeout, cancellationToken);
+        }
+    }
+
     /// <inheritdoc cref="ClusterNode.HandOverAsync"/>
     public async ValueTask<bool> HandOverAsync(CancellationToken cancellationToken)
     {

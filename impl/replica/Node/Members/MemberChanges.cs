@@ -112,6 +112,11 @@ internal sealed class MemberChanges(ClusterNode node, Proposals proposals, NodeP
                 await node.Leader.CheckAsync(removed, either.Token);
             }
 
+            if (kind == ConfChangeKind.Remove)
+            {
+                await node.Leader.MoveToLastVoterAsync(removed, either.Token);
+            }
+
             await ChangeAsync(kind, member, either.Token);
         }
         catch (OperationCanceledException) when (late.IsCancellationRequested)
