@@ -5,7 +5,7 @@ namespace Vigil.Sim.Engine;
 /// <summary>The clock of a state search. Until code reads the time, any pending timer can fire next.</summary>
 /// <remarks>
 /// Time makes almost all states differ, so it starts only at the first read. From then on, the timers fire in the order
-/// of their due times, and each advances the time to its own.
+/// of their due times. The time advances to each in a separate step, so that other code can run just before the timer.
 /// </remarks>
 /// <param name="advances">False if the time never starts.</param>
 /// <param name="uses">Receives <see cref="WasRead"/> and <see cref="HasAdvanced"/>; null if nobody asks.</param>
@@ -61,17 +61,21 @@ internal sealed class StateClock(bool advances = false, NameSet? uses = null) : 
     /// <summary>Returns the object that a pending timer passes to its callback, such as the task of a delay.</summary>
     public object? StateOf(int index) => _timers[index].Timer.State;
 
-    /// <summary>Fires one of <see cref="NextTimers"/>.</summary>
+    /// <summary>Returns the time that must pass before a pending timer can fire.</summary>
+    public TimeSpan TimeUntil(int index) => _now is null ? TimeSpan.Zero : _timers[index].DueIn;
+
+    /// <summary>Advances the time until one of <see cref="NextTimers"/> is due, or fires it if it is due.</summary>
     public void Fire(int index)
     {
-        var (timer, period) = (_timers[index].Timer, _timers[index].Period);
-        if (_now is not null && _timers[index].DueIn is { Ticks: > 0 } passed)
+        if (TimeUntil(index) is { Ticks: > 0 } passed)
         {
             uses?.Add(HasAdvanced);
             _now += passed;
             _timers.ForEach(pending => pending.DueIn -= passed);
+            return;
         }
 
+        var (timer, period) = (_timers[index].Timer, _timers[index].Period);
         timer.Change(period > TimeSpan.Zero ? period : Timeout.InfiniteTimeSpan, period);
         timer.Fire();
     }

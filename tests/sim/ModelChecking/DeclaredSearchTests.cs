@@ -124,8 +124,10 @@ public sealed class DeclaredSearchTests
         search.AtMost(0).Check();
     }
 
+    /// <summary>With halves of 4 seconds, the lease expires between the two timers.</summary>
     [Theory]
     [InlineData(2, true)]
+    [InlineData(4, false)]
     [InlineData(6, false)]
     public void The_time_advances_with_the_timers(int seconds, bool holds)
     {

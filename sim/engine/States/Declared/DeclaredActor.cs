@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Numerics;
 using System.Reflection;
 using Vigil.Sim.Testing;
@@ -195,6 +196,8 @@ internal sealed class DeclaredActor<T> : Actor<Move, ulong, DeclaredView>
     private string Describe(Move input) => input.Kind switch
     {
         MoveKind.Continuation => $"{_world.Context.NameOf(input.Index)} continues",
+        MoveKind.Timer when _world.Timers.TimeUntil(input.Index) is { Ticks: > 0 } passed =>
+            string.Create(CultureInfo.InvariantCulture, $"the time advances by {passed.TotalSeconds} s"),
         MoveKind.Timer => _world.Context.FindTask(_world.Timers.StateOf(input.Index)) is { } task
             ? $"the timer of {task} fires"
             : $"pending timer {input.Index + 1} fires",
