@@ -68,21 +68,24 @@ public sealed class NetworkTests
     [BothSides]
     public async Task A_deadline_ends_the_call_at_both_ends(Side side)
     {
-        var left = new TaskCompletionSource();
+        var (entered, left) = (new TaskCompletionSource(), new TaskCompletionSource());
         await NetworkStage.RunAsync(
             side,
-            new NetworkStage.Service
-            {
-                OnCall = (_, context) => UntilLeftAsync(context, new TaskCompletionSource(), left),
-            },
+            new NetworkStage.Service { OnCall = (_, context) => UntilLeftAsync(context, entered, left) },
             async stage =>
             {
-                left = new TaskCompletionSource();
-                var deadline = stage.Machine.Clock.GetUtcNow().UtcDateTime.AddMilliseconds(200);
-                var call = new KV.KVClient(stage.Client)
-                    .RangeAsync(new RangeRequest(), deadline: deadline).ResponseAsync;
-                Assert.StartsWith(
-                    "RpcException DeadlineExceeded", await OutcomeAsync(() => call), StringComparison.Ordinal);
+                (entered, left) = (new TaskCompletionSource(), new TaskCompletionSource());
+
+                // On a busy computer, the deadline can pass before the call reaches the server.
+                for (var milliseconds = 200; !entered.Task.IsCompleted; milliseconds *= 2)
+                {
+                    var deadline = stage.Machine.Clock.GetUtcNow().UtcDateTime.AddMilliseconds(milliseconds);
+                    var call = new KV.KVClient(stage.Client)
+                        .RangeAsync(new RangeRequest(), deadline: deadline).ResponseAsync;
+                    Assert.StartsWith(
+                        "RpcException DeadlineExceeded", await OutcomeAsync(() => call), StringComparison.Ordinal);
+                }
+
                 await left.Task;
             });
     }
@@ -340,9 +343,9 @@ public sealed class NetworkTests
     private static async Task<RangeResponse> UntilLeftAsync(
         ServerCallContext context, TaskCompletionSource begun, TaskCompletionSource left)
     {
-        begun.SetResult();
+        begun.TrySetResult();
         await UntilCanceledAsync(context.CancellationToken);
-        left.SetResult();
+        left.TrySetResult();
         return new RangeResponse();
     }
 
