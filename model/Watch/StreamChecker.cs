@@ -79,7 +79,8 @@ internal sealed class StreamChecker(IStoreHistory store)
         foreach (var watch in _served.Values.Where(static watch => watch.Checker.Request.ProgressNotify))
         {
             watch.IsOwedNotification |= watch.IsQuiet && isAtRest && !watch.Checker.IsInFuture(store);
-            watch.IsQuiet = true;
+            watch.IsBusy = !watch.IsQuiet && isAtRest && watch.WasAtRest;
+            (watch.IsQuiet, watch.WasAtRest) = (true, isAtRest);
         }
     }
 
@@ -182,6 +183,11 @@ internal sealed class StreamChecker(IStoreHistory store)
             throw watch.Checker.Violation(Filtered, "got a progress notification, which it did not request");
         }
 
+        if (response is Progress && watch.IsBusy)
+        {
+            throw watch.Checker.Violation(ProgressNotified, "got a progress notification, though it was not idle");
+        }
+
         watch.Checker = watch.Checker.Check(response, store);
         watch.IsQuiet &= response is not Events;
         watch.IsOwedNotification &= response is not Progress;
@@ -213,6 +219,12 @@ internal sealed class StreamChecker(IStoreHistory store)
 
         /// <summary>Whether the watch has had no events since the last tick.</summary>
         public bool IsQuiet { get; set; }
+
+        /// <summary>Whether the reader had read everything at the last tick.</summary>
+        public bool WasAtRest { get; set; }
+
+        /// <summary>Whether the watch certainly had events between the last two ticks.</summary>
+        public bool IsBusy { get; set; }
 
         public bool IsOwedNotification { get; set; }
     }

@@ -60,7 +60,7 @@ internal enum WatchRule
     /// <seealso cref="StreamChecker.Check"/>
     AnsweredInOrder,
 
-    /// <summary>A watch gets the progress that it asks for.</summary>
+    /// <summary>A watch gets the progress that it asks for, and periodic progress only while it is idle.</summary>
     /// <seealso cref="StreamChecker.Idle"/>
     ProgressNotified,
 

@@ -38,7 +38,7 @@ public sealed class StateSearchMutantTests
         ["stream-public-read"] = ["DeferUntilEvents", "FullBufferCancelsWatch", "ReadOneStep", "ShareBatch"],
         ["stream-ranges"] = ["PruneByOwnEnd", "SplitRevision"],
         ["stream-snapshot"] = ["ForgetFutureAtInstall", "LoseAtInstall", "PassAtInstall", "RewindAtInstall"],
-        ["stream-ticks"] = ["FilterHidesProgress", "NotifyEarly", "NotifyFirst"],
+        ["stream-ticks"] = ["FilterHidesProgress", "NotifyBusy", "NotifyEarly", "NotifyFirst"],
         ["watch-cursor"] = ["ResumeFromLastDelivered", "ResumeFromNow", "SaveBeforeDone"],
         ["watch-failover"] = ["ProgressFromLaggingMember"],
         ["watch-merged"] = ["DropWhenFull", "JoinAnywhere", "ShareUnfiltered"],

@@ -144,7 +144,7 @@ public sealed class StreamCheckerTests : SampleStore
     }
 
     [Fact]
-    public void Only_a_quiet_watch_that_asks_needs_a_notification()
+    public void Only_a_quiet_watch_that_asks_gets_a_notification()
     {
         Open(FromNow with { ProgressNotify = true });
         Open(Future);
@@ -153,6 +153,7 @@ public sealed class StreamCheckerTests : SampleStore
         Store.Apply(Put("d", "4"));
         _stream.Check(EventsOf(6));
         _stream.Tick(isAtRest: true);
+        Violates(ProgressNotified, "was not idle", () => _stream.Check(new Progress(6)));
         _stream.Tick(isAtRest: false);
         _stream.Idle();
 

@@ -165,7 +165,7 @@ internal sealed class Law
     public static Law ProgressNotified { get; } = new(
         nameof(ProgressNotified),
         "An idle watch with progress notifications enabled gets a notification from each server that it is connected "
-        + "to for longer than the interval. A watch that requests progress gets a response.");
+        + "to for longer than the interval. A busy watch gets none. A watch that requests progress gets a response.");
 
     /// <summary>Every call gets a response.</summary>
     public static Law Answered { get; } = new(
