@@ -1,24 +1,17 @@
-using System.Collections;
-using System.Globalization;
-using System.Reflection;
-using Google.Protobuf;
-
 namespace Vigil.Sim.Harness;
 
 /// <summary>Checks that the members hold identical data once all faults are healed and the cluster is idle.</summary>
 internal static class AgreementCheck
 {
-    private const BindingFlags Fields = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
-
     /// <param name="cluster">The cluster.</param>
     /// <param name="compacts">Whether members compact automatically; a compaction entry may then be under way.</param>
     /// <param name="fail">Called for each violation.</param>
     public static void Check(SimCluster cluster, bool compacts, Action<Law, string> fail)
     {
-        var states = new List<(MemberHost Member, long Applied, List<(string Name, string Value)> State)>();
+        var states = new List<(MemberHost Member, long Applied, MemberFields State)>();
         foreach (var member in cluster.Members)
         {
-            if (member is { IsRunning: true, Node: { } node, Store: { } store })
+            if (member is { IsRunning: true, Node: { } node, Assembly: { } assembly })
             {
                 if (member.HasIgnoredDisk)
                 {
@@ -28,7 +21,7 @@ internal static class AgreementCheck
                 CheckCounted(member.Name, node, fail);
                 CheckPublished(member, node, fail);
                 CheckStats(member.Name, node.Stats, fail);
-                states.Add((member, node.Status.Applied, Describe(member, node, store)));
+                states.Add((member, node.Status.Applied, MemberFields.WithHash(member.Name, assembly)));
             }
             else if (!member.HasRetired)
             {
@@ -57,12 +50,9 @@ internal static class AgreementCheck
                     + $"the cluster is idle. {member.Name}: {member.Node?.Describe()}. {reference.Member.Name}: "
                     + $"{reference.Member.Node?.Describe()}.");
             }
-            else if (state.Zip(reference.State).FirstOrDefault(static pair => pair.First != pair.Second)
-                is ({ Name: not null } its, var other))
+            else if (state.FindDifference(reference.State) is { } difference)
             {
-                fail(
-                    Law.MembersAgree,
-                    $"{its.Name} is {its.Value} in {member.Name}, and {other.Value} in {reference.Member.Name}.");
+                fail(Law.MembersAgree, difference);
             }
         }
     }
@@ -102,35 +92,4 @@ internal static class AgreementCheck
             fail(Law.Reported, $"{name} counts {stats} at the end of the execution.");
         }
     }
-
-    /// <summary>The hash comes last, since any other difference says more.</summary>
-    private static List<(string Name, string Value)> Describe(
-        MemberHost member, Replica.ClusterNode node, Core.WatchableStore store)
-    {
-        var hash = store.Hash().Value;
-        return
-        [
-            .. Dump("revision", hash.Revision),
-            .. Dump("compact revision", hash.CompactRevision),
-            .. Dump("leases", store.ListLeases().Select(lease => store.FindLease(lease.Id))),
-            .. Dump("members", node.Membership),
-            .. Dump("alarms", member.Alarms),
-            .. Dump("users", member.Auth?.State),
-            .. Dump("the hash of the keys", hash.Hash),
-        ];
-    }
-
-    /// <summary>All fields of a value, by reflection: the format of snapshots could hide one that it forgets.</summary>
-    /// <remarks>What decides which fields follow comes before them, so a first difference has one name.</remarks>
-    private static IEnumerable<(string Name, string Value)> Dump(string name, object? value) => value switch
-    {
-        null => [(name, "missing")],
-        string or Enum or IMessage or Core.Bytes => [(name, $"{value}")],
-        IEnumerable items => items.Cast<object?>().SelectMany((item, place) => Dump($"{name}[{place}]", item))
-            .Prepend(($"the number of {name}", $"{items.Cast<object?>().Count()}")),
-        _ when value.GetType().IsPrimitive => [(name, Convert.ToString(value, CultureInfo.InvariantCulture) ?? "")],
-        _ => value.GetType().GetFields(Fields)
-            .SelectMany(field => Dump($"{name}.{field.Name.TrimStart('<', '_').Split('>')[0]}", field.GetValue(value)))
-            .Prepend((name, "present")),
-    };
 }

@@ -89,6 +89,9 @@ internal sealed record ClusterPlan(
     /// <summary>The alarms of all members.</summary>
     public required AlarmTracker Alarms { get; init; }
 
+    /// <summary>The states of all members at their snapshots.</summary>
+    public required SnapshotCheck Snapshots { get; init; }
+
     /// <summary>
     /// Ticks are long in virtual time, so that heartbeats don't dominate executions of several minutes. Only their
     /// number per lease, timeout and fault matters.
@@ -155,6 +158,7 @@ internal sealed record ClusterPlan(
         {
             OnBroken = onBroken,
             Alarms = new AlarmTracker(onBroken),
+            Snapshots = new SnapshotCheck(onBroken),
             Secret = world.HasPeerSecret ? new PeerSecret("nobody else knows it"u8) : null,
         };
     }

@@ -216,6 +216,7 @@ internal sealed class MemberHost : ServerHost
     {
         Disk = copy;
         _starts.RolledBack();
+        _plan.Snapshots.End();
     }
 
     /// <summary>Gives the stopped member its own disk again.</summary>
@@ -322,7 +323,12 @@ internal sealed class MemberHost : ServerHost
             OnBlockingRead = CheckPinned,
         };
         var (storage, recovered, isClusterNew) = await OpenAsync(disk, process);
-        recovered = _plan.Rot?.Invoke(Name, recovered) ?? recovered;
+        if (_plan.Rot?.Invoke(Name, recovered) is { } rotten && rotten != recovered)
+        {
+            recovered = rotten;
+            _plan.Snapshots.End();
+        }
+
         var heap = _plan.Memory is { } limited ? new ModeledHeap(limited.HeapBytes, _plan.IsHeapFull) : null;
         var memory = new MemoryAccount(
             _plan.Memory ?? MemoryPlan.Unlimited,
@@ -381,6 +387,8 @@ internal sealed class MemberHost : ServerHost
             var answers = new AnswerCheck(Name, member, _plan.Written, _plan.AddedAfter, _plan.OnBroken);
             var files = new DefragmentCheck(member, Disk, _plan.Puts, _plan.OnBroken);
             Notes?.OnSnapshotReceived = files.CheckValues;
+            Notes?.OnSnapshot = ObserveState;
+            ObserveState("loading its snapshot");
             server.OnCalled = (method, request) =>
             {
                 times.OnCalled(mayHold: node.Status is { IsJoining: true } or { IsStarting: true });
@@ -400,9 +408,12 @@ internal sealed class MemberHost : ServerHost
         void Listen()
         {
             _starts.Admits(running, recovered);
+            ObserveState("replaying its WAL");
             _network.Listen(server);
             _listener = (server, times);
         }
+
+        void ObserveState(string moment) => _plan.Snapshots.Observe(Name, assembly, moment);
     }
 
     /// <summary>Reports calls that have been open for longer than the time limit.</summary>
@@ -426,6 +437,7 @@ internal sealed class MemberHost : ServerHost
                 disk, StorageIdentity, _plan.Storage with { StateReader = MemberSnapshotReader.Create });
             if (ForcesNewCluster)
             {
+                _plan.Snapshots.End();
                 var forced = new ForcedCluster(StorageIdentity, recovered);
                 var skip = MayLackWrites ? forced.ProposeSkip(process.Clock, process) : null;
                 recovered = await forced.ForceAsync(opened, Query(ForcedCluster.TimeLimit), skip, default);

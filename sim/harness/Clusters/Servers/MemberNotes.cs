@@ -17,6 +17,9 @@ internal sealed class MemberNotes(ulong id, Action<Func<string>> note, ExpiryChe
     /// <summary>Called when the transfer of a snapshot to this member is complete.</summary>
     public Action? OnSnapshotReceived { get; set; }
 
+    /// <summary>Called when this member has saved or installed a snapshot, with the words for a report.</summary>
+    public Action<string>? OnSnapshot { get; set; }
+
     public void LeaderChanged(long term, ulong leader)
     {
         if (leader == id)
@@ -35,11 +38,19 @@ internal sealed class MemberNotes(ulong id, Action<Func<string>> note, ExpiryChe
         }
     }
 
-    public void SnapshotSaved(long index, long bytes) => note(() => $"saves a snapshot at entry {index}");
+    public void SnapshotSaved(long index, long bytes)
+    {
+        note(() => $"saves a snapshot at entry {index}");
+        OnSnapshot?.Invoke("saving a snapshot");
+    }
 
     public void SnapshotSent(ulong member, long bytes) => note(() => $"has sent a snapshot of {bytes} bytes");
 
-    public void SnapshotInstalled(long index, long bytes) => note(() => $"installs a snapshot at entry {index}");
+    public void SnapshotInstalled(long index, long bytes)
+    {
+        note(() => $"installs a snapshot at entry {index}");
+        OnSnapshot?.Invoke("installing a snapshot");
+    }
 
     public void EntriesLost(LogLoss loss)
     {
