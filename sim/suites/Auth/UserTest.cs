@@ -77,7 +77,8 @@ internal sealed class UserTest
         };
         _signsTokens = keys is not null;
         _callers.AddRange(Names.Select(static name => new Caller(name, Certificate, Uri.EscapeDataString(name))));
-        world.Network.Options = new LinkOptions { LatencyMin = TimeSpan.Zero, Latencies = 1 };
+        world.Network.Options =
+            new LinkOptions { LatencyMin = TimeSpan.Zero, Latencies = 1, WindowBytes = options.WindowBytes };
         _cluster = SimCluster.Start(world, options, plan => plan with { Auth = auth, HasUsers = true });
         _server = world.Network.Connect(world.Test, _cluster.Names[0]);
     }
@@ -242,6 +243,7 @@ internal sealed class UserTest
         }
     }
 
+    /// <summary>Changes users while a backup waits for its reader. It must have the users of its beginning.</summary>
     private async Task BackUpAsync()
     {
         if (Judge(Operator, new AuthNeeds([], []) { IsOfOperators = true }) != AuthVerdict.Allowed)
@@ -249,16 +251,27 @@ internal sealed class UserTest
             return;
         }
 
+        var right = AuthSnapshots.Write(_cluster.Members[0].Auth?.State ?? AuthState.Initial);
         using var call = ModeledBackup.Begin(_world, _server, Operator.Headers);
-        var restored = (await ModeledBackup.ReadAsync(_world, call)).Auth is { } auth ? AuthSnapshots.Read(auth) : null;
-        var (kept, live) = (AuthSnapshots.Write(restored ?? AuthState.Initial), _cluster.Members[0].Auth?.State);
+        var (_, auth) = await ModeledBackup.ReadAsync(_world, call, meanwhile: ChangeUsersAsync);
+        var kept = AuthSnapshots.Write(auth is null ? AuthState.Initial : AuthSnapshots.Read(auth));
 
         // etcd's format does not say since when credentials are valid.
-        var (right, users) = (AuthSnapshots.Write(live ?? AuthState.Initial), kept.Users.Select(one => one.User));
+        var users = kept.Users.Select(static one => one.User);
         if ((kept.Enabled, kept.Revision) != (right.Enabled, right.Revision) || !kept.Roles.Equals(right.Roles)
             || !users.SequenceEqual(right.Users.Select(static one => one.User)))
         {
-            Fail(Law.Reported, $"a backup has the users {kept.ToText()}, and its member {right.ToText()}");
+            Fail(Law.Reported, $"a backup has the users {kept.ToText()}, and its member had {right.ToText()}");
+        }
+    }
+
+    private async Task ChangeUsersAsync()
+    {
+        foreach (var _ in _world.Repeat("change", _draw.Below("changes", 4)))
+        {
+            await (_draw.Chance("recreates a user", 30)
+                ? RecreateUserAsync()
+                : ManageAsync(_draw.OneOf("method", [.. Api.Auth.Descriptor.Methods])));
         }
     }
 

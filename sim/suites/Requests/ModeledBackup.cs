@@ -25,12 +25,16 @@ internal sealed class ModeledBackup(SimWorld world, CallInvoker server, ModeledS
             world.Choose("for etcd", 2) == 1 ? [.. headers, new("vigil-snapshot-format", "etcd")] : headers);
 
     /// <summary>Reads a backup to its end, as a restore does, and also a few damaged copies.</summary>
+    /// <param name="world">The world of the execution.</param>
+    /// <param name="call">The call that receives the backup.</param>
+    /// <param name="meanwhile">Runs when the first part has arrived; null for nothing.</param>
     public static async Task<(StoreSnapshot Store, AuthSnapshot? Auth)> ReadAsync(
-        SimWorld world, AsyncServerStreamingCall<Api.SnapshotResponse> call)
+        SimWorld world, AsyncServerStreamingCall<Api.SnapshotResponse> call, Func<Task>? meanwhile = null)
     {
         var content = new List<byte>();
         while (await call.ResponseStream.MoveNext(CancellationToken.None))
         {
+            await (content.Count == 0 && meanwhile is not null ? meanwhile() : Task.CompletedTask);
             content.AddRange(call.ResponseStream.Current.Blob.Span);
         }
 
