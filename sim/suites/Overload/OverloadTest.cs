@@ -23,6 +23,7 @@ internal static class OverloadTest
         ("FullUsers", FullShareScenarios.FillUsersAsync),
         ("StalledBackups", FullShareScenarios.StallBackupsAsync),
         ("NearlyFull", FullMemberScenarios.FloodNearlyFullAsync),
+        ("FullQueue", FullQueueScenario.RunAsync),
     ];
 
     /// <summary>The scenarios by name.</summary>
