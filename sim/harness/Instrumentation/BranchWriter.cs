@@ -50,6 +50,7 @@ internal sealed partial class BranchWriter
         module.PdbState?.PdbFileKind = PdbFileKind.EmbeddedPortablePDB;
         var copy = new MemoryStream();
         var options = new ModuleWriterOptions(module) { WritePdb = true };
+        CoreLibWriter.LeaveOutNativeCode(module, options);
 
         // The checks find fields by reflection, which must keep its order.
         options.MetadataOptions.Flags |= MetadataFlags.PreserveRids;

@@ -68,8 +68,7 @@ internal sealed class SharedUseWriter
         string path, int first, string symbolsName, CodeOwner owner, Rewriting changes, ReferenceResolver references)
     {
         using var module = ModuleDefMD.Load(path, references.CreateContext());
-        var isPrecompiled = module.Metadata.ImageCor20Header.ManagedNativeHeader.Size > 0;
-        if (!module.IsILOnly && !isPrecompiled)
+        if (!module.IsILOnly && !CoreLibWriter.IsPrecompiled(module))
         {
             throw new NotSupportedException("The assembly contains native code.");
         }
@@ -101,10 +100,7 @@ internal sealed class SharedUseWriter
             PdbFileNameInDebugDirectory = symbolsName,
         };
 
-        if (isPrecompiled)
-        {
-            CoreLibWriter.LeaveOutNativeCode(module, options);
-        }
+        CoreLibWriter.LeaveOutNativeCode(module, options);
 
         // Processes that write the same copy at once must write the same bytes, and reflection must keep its order.
         options.PdbOptions |= PdbWriterOptions.Deterministic;

@@ -67,9 +67,18 @@ internal sealed class CoreLibWriter
         module.Write(to, options);
     }
 
-    /// <summary>Makes the copy of a precompiled module one that has only its IL.</summary>
+    /// <summary>Whether a module contains ReadyToRun code.</summary>
+    internal static bool IsPrecompiled(ModuleDefMD module) =>
+        module.Metadata.ImageCor20Header.ManagedNativeHeader.Size > 0;
+
+    /// <summary>If a module is precompiled, makes its copy one that has only the IL.</summary>
     internal static void LeaveOutNativeCode(ModuleDefMD module, ModuleWriterOptions options)
     {
+        if (!IsPrecompiled(module))
+        {
+            return;
+        }
+
         options.PEHeadersOptions.Machine = module.Metadata.PEImage.ImageNTHeaders.FileHeader.Machine.IsAMD64()
             ? Machine.AMD64
             : Machine.ARM64;
