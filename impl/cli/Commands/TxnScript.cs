@@ -9,12 +9,8 @@ namespace Vigil.Cli.Commands;
 /// <remarks>Unlike etcdctl, it rejects all input that would not become a part of the transaction.</remarks>
 internal sealed class TxnScript(TextReader lines, Terminal terminal, bool isInteractive)
 {
-    private readonly SortedDictionary<string, IRequestSyntax> _requests = new(StringComparer.Ordinal)
-    {
-        ["put"] = new PutSyntax(),
-        ["get"] = new GetSyntax(),
-        ["del"] = new DelSyntax(),
-    };
+    private readonly (Command Command, IRequestSyntax Syntax)[] _requests =
+        [Define("put", new PutSyntax()), Define("get", new GetSyntax()), Define("del", new DelSyntax())];
 
     private int _lineNumber;
 
@@ -38,6 +34,13 @@ internal sealed class TxnScript(TextReader lines, Terminal terminal, bool isInte
         {
             throw new CliException($"{e.Message} (line {_lineNumber})", e.ExitCode);
         }
+    }
+
+    private static (Command, IRequestSyntax) Define(string name, IRequestSyntax syntax)
+    {
+        var command = new Command(name);
+        syntax.AddTo(command);
+        return (command, syntax);
     }
 
     /// <summary>The next line that is not empty; null at the end of the input.</summary>
@@ -75,13 +78,11 @@ internal sealed class TxnScript(TextReader lines, Terminal terminal, bool isInte
     private RequestOp ParseRequest(string line)
     {
         var words = ScriptLine.Split(line);
-        if (!_requests.TryGetValue(words[0], out var syntax))
+        if (Array.Find(_requests, request => request.Command.Name == words[0]) is not ({ } command, var syntax))
         {
             throw new CliException($"invalid txn request: {line}", ExitCodes.InvalidInput);
         }
 
-        var command = new Command(words[0]);
-        syntax.AddTo(command);
         var parsed = VigilCommand.Parse(command, words[1..]);
 
         // A put without a value must not take the rest of the transaction as its value.
