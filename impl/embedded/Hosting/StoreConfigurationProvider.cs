@@ -1,5 +1,3 @@
-using System.Text;
-using System.Text.Unicode;
 using Microsoft.Extensions.Configuration;
 using Vigil.Core;
 using Vigil.Seams;
@@ -11,25 +9,25 @@ internal sealed class StoreConfigurationProvider(VigilStore store, Bytes prefix)
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
 
-    /// <summary>Guards the fields below and the writes of the data.</summary>
+    /// <summary>Guards the field below and the writes of the data.</summary>
     private readonly object _gate = new();
     private CancellationTokenSource? _following;
-
-    /// <summary>The keys that are not text, with the revisions for which they were logged.</summary>
-    private HashSet<(Bytes Key, long Revision)> _skipped = [];
 
     /// <summary>Reads the keys, and replaces the previous watch, which may be behind that read.</summary>
     public override void Load()
     {
         lock (_gate)
         {
-            Data = ToSettings(store.ScanAsync(KeyRange.Prefix(prefix)).ToBlockingEnumerable());
+            var settings = new StoreSettings(
+                prefix, key => store.Log(logger => logger.SettingSkipped(key.ToEscapedString())));
+            settings.Reset(store.ScanAsync(KeyRange.Prefix(prefix)).ToBlockingEnumerable());
+            Data = settings.Copy();
             Dispose();
             _following = new CancellationTokenSource();
             var ending = _following.Token;
             using (CallerContext.Leave())
             {
-                _ = FollowAsync(ending);
+                _ = FollowAsync(settings, ending);
             }
         }
     }
@@ -44,7 +42,7 @@ internal sealed class StoreConfigurationProvider(VigilStore store, Bytes prefix)
 
     public override string ToString() => $"{nameof(VigilStore)} for '{prefix}'";
 
-    private async Task FollowAsync(CancellationToken ending)
+    private async Task FollowAsync(StoreSettings settings, CancellationToken ending)
     {
         // Listeners must not run inside Load.
         await Task.Yield();
@@ -52,7 +50,7 @@ internal sealed class StoreConfigurationProvider(VigilStore store, Bytes prefix)
         {
             try
             {
-                await WatchAsync(ending);
+                await WatchAsync(settings, ending);
             }
             catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
             {
@@ -67,39 +65,35 @@ internal sealed class StoreConfigurationProvider(VigilStore store, Bytes prefix)
         }
     }
 
-    private async Task WatchAsync(CancellationToken ending)
+    private async Task WatchAsync(StoreSettings settings, CancellationToken ending)
     {
         var options = StoreWatchOptions.For(KeyRange.Prefix(prefix)) with { SnapshotFirst = true, Resync = true };
-        var pairs = new SortedDictionary<Bytes, KeyValue>();
         await foreach (var response in store.WatchAsync(options, ending))
         {
             if (response.Snapshot is { } snapshot)
             {
-                pairs = new(snapshot.Kvs.ToDictionary(static pair => pair.Key));
+                settings.Reset(snapshot.Kvs);
             }
 
+            var hasChanged = false;
             foreach (var change in response.Events)
             {
-                if (change.Type == EventType.Delete)
-                {
-                    pairs.Remove(change.Kv.Key);
-                }
-                else
-                {
-                    pairs[change.Kv.Key] = change.Kv;
-                }
+                hasChanged |= settings.Apply(change);
             }
 
-            Publish(pairs.Values, ending);
+            if (hasChanged || response.Snapshot is not null)
+            {
+                Publish(settings.Copy(), hasChanged, ending);
+            }
         }
     }
 
-    private void Publish(IEnumerable<KeyValue> pairs, CancellationToken ending)
+    private void Publish(Dictionary<string, string?> settings, bool hasChanged, CancellationToken ending)
     {
         lock (_gate)
         {
-            var settings = ToSettings(pairs);
-            if (ending.IsCancellationRequested || (settings.Count == Data.Count && settings.All(Data.Contains)))
+            var isSame = !hasChanged && settings.Count == Data.Count && settings.All(Data.Contains);
+            if (ending.IsCancellationRequested || isSame)
             {
                 return;
             }
@@ -116,29 +110,5 @@ internal sealed class StoreConfigurationProvider(VigilStore store, Bytes prefix)
             // The watch continues, so that a bad value can be corrected while the service runs.
             store.Log(logger => logger.SettingsRejected(e, prefix.ToEscapedString()));
         }
-    }
-
-    /// <summary>Converts pairs in key order. Of several keys with the same name, the last one wins.</summary>
-    private Dictionary<string, string?> ToSettings(IEnumerable<KeyValue> pairs)
-    {
-        var settings = new Dictionary<string, string?>(StringComparer.OrdinalIgnoreCase);
-        var skipped = new HashSet<(Bytes, long)>();
-        foreach (var pair in pairs)
-        {
-            var name = pair.Key.Span[prefix.Length..];
-            if (Utf8.IsValid(name) && Utf8.IsValid(pair.Value.Span))
-            {
-                // A value that was stored from a file can begin with a byte order mark.
-                settings[Encoding.UTF8.GetString(name).TrimStart('/').Replace('/', ':')] =
-                    Encoding.UTF8.GetString(pair.Value.Span).TrimStart('\uFEFF');
-            }
-            else if (skipped.Add((pair.Key, pair.ModRevision)) && !_skipped.Contains((pair.Key, pair.ModRevision)))
-            {
-                store.Log(logger => logger.SettingSkipped(pair.Key.ToEscapedString()));
-            }
-        }
-
-        _skipped = skipped;
-        return settings;
     }
 }
