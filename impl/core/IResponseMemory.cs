@@ -13,6 +13,12 @@ internal interface IResponseMemory
     /// <returns>False if the memory is in use. The bytes then count towards what the caller has to wait for.</returns>
     bool TryReserve(long bytes);
 
+    /// <summary>
+    /// Like <see cref="TryReserve"/>, for the list of a search. The pairs that the search finds then reuse this
+    /// reservation. Call it outside all locks.
+    /// </summary>
+    bool TryReserveSearch(long bytes) => true;
+
     /// <summary>Like <see cref="TryReserve"/>, for pairs that stay readable until the call has ended.</summary>
     bool TryPin(PinnedPairs pairs) => false;
 }

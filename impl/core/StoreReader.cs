@@ -13,7 +13,7 @@ internal sealed class StoreReader(StoreLock storeLock, MvccStore mvcc, ReadPins 
     {
         ArgumentNullException.ThrowIfNull(op);
         using var pin = pins.Take();
-        using var size = new AnswerSize(options, memory);
+        var size = new AnswerSize(options, memory);
         var values = new ValueReader();
         FoundRange found;
         RangeReader ranges;
@@ -57,7 +57,7 @@ internal sealed class StoreReader(StoreLock storeLock, MvccStore mvcc, ReadPins 
             }
 
             var keys = mvcc.Leases.KeysOf(id).Select(static index => index.Key);
-            using var size = new AnswerSize(options, memory);
+            var size = new AnswerSize(options, memory);
             return memory is null || size.TryAdd(keys.Sum(static key => (long)ListedBytes + key.Length))
                 ? lease.Info with { Keys = [.. keys.Select(key => size.MayBeKept ? Bytes.Copy(key.Span) : key)] }
                 : throw new MemoryBusyException();

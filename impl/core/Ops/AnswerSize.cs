@@ -4,24 +4,15 @@ namespace Vigil.Core;
 /// <remarks>
 /// If the heap were filled until an allocation fails, the one that fails might be that of a write. Not thread-safe.
 /// </remarks>
-internal sealed class AnswerSize(StoreOptions options, IResponseMemory? memory) : IDisposable
+internal sealed class AnswerSize(StoreOptions options, IResponseMemory? memory)
 {
     private long _bytes;
-
-    /// <summary>The turn of a large search, once this answer has taken it.</summary>
-    private object? _turn;
 
     /// <summary>Whether a part was not read, because the memory for responses is in use.</summary>
     public bool IsBusy { get; private set; }
 
     /// <summary>The bytes that the answer may still take.</summary>
     public long RoomBytes => options.AnswerBytesMax - _bytes;
-
-    /// <summary>Whether no other large search runs until this answer is disposed.</summary>
-    public bool HasTurn => _turn is not null;
-
-    /// <summary>The versions that a search may keep now.</summary>
-    public long RoomVersions => (HasTurn ? RoomBytes : options.AnswerBytesMax / 64) / IndexEntry.OverheadBytes;
 
     /// <inheritdoc cref="StoreScale.PieceBytes"/>
     public int PieceBytes => options.Scale.PieceBytes;
@@ -35,24 +26,23 @@ internal sealed class AnswerSize(StoreOptions options, IResponseMemory? memory) 
     /// <inheritdoc cref="IResponseMemory.CanPin"/>
     public bool CanPin => memory?.CanPin == true;
 
-    /// <summary>Blocks a search that has become large until no other one runs. Call it outside all locks.</summary>
-    /// <remarks>A search can only reserve memory at its end, when it knows its result. It never waits before.</remarks>
-    public void TakeTurnIfLarge(object turn, long versions)
+    /// <summary>Reserves the memory for a longer list of a search's versions. Call it outside all locks.</summary>
+    /// <param name="capacity">The capacity that the list has.</param>
+    /// <param name="wanted">The capacity that the list should have.</param>
+    /// <param name="itemBytes">The memory of an item.</param>
+    /// <returns>The new capacity, which is enough for the next step; null if the memory is in use.</returns>
+    public int? TryGrow(int capacity, long wanted, int itemBytes)
     {
-        if (!HasTurn && versions > RoomVersions)
-        {
-            Monitor.Enter(turn);
-            _turn = turn;
-        }
-    }
+        var granted = (int)Math.Min(wanted, (RoomBytes / IndexEntry.OverheadBytes) + KeysAtOnce);
 
-    public void Dispose()
-    {
-        if (_turn is not null)
+        // A search holds its thread, so few short lists exist at a time.
+        if (granted <= (options.AnswerBytesMax / 64 / IndexEntry.OverheadBytes) + KeysAtOnce)
         {
-            Monitor.Exit(_turn);
-            _turn = null;
+            return granted;
         }
+
+        IsBusy |= memory?.TryReserveSearch((long)(granted - capacity) * itemBytes) == false;
+        return IsBusy ? null : granted;
     }
 
     /// <summary>Checks that there is room for memory that is only needed for a moment.</summary>

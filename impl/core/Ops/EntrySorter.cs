@@ -9,6 +9,9 @@ namespace Vigil.Core;
 /// </remarks>
 internal sealed class EntrySorter(RangeOp op)
 {
+    /// <summary>The memory of a <see cref="Rank"/>.</summary>
+    private const int RankBytes = 32;
+
     private readonly List<IndexEntry> _entries = [];
     private readonly List<Rank> _ranks = [];
     private readonly int _limit = op.Limit is > 0 and < int.MaxValue ? (int)op.Limit : int.MaxValue;
@@ -22,8 +25,20 @@ internal sealed class EntrySorter(RangeOp op)
     /// <summary>The memory that was counted for the values to sort by. The response then takes its place.</summary>
     public long CountedBytes { get; private set; }
 
-    /// <summary>The number of versions that are kept.</summary>
-    public int Count => _entries.Count;
+    /// <summary>Makes room for further versions, unless the memory is in use.</summary>
+    public bool TryGrow(int count, AnswerSize size)
+    {
+        // The count of the values includes their places in the lists.
+        if (op.SortTarget == SortTarget.Value || Math.Min(2L * _limit, _entries.Count + count) <= _entries.Capacity)
+        {
+            return true;
+        }
+
+        var wanted = Math.Min(2L * _limit, (2L * _entries.Count) + count);
+        var capacity = size.TryGrow(_entries.Capacity, wanted, IndexEntry.ListedBytes + RankBytes);
+        _entries.Capacity = _ranks.Capacity = capacity ?? _entries.Capacity;
+        return capacity is not null;
+    }
 
     /// <summary>Adds the next versions in key order.</summary>
     /// <exception cref="InsufficientMemoryException">The versions to keep exceed <paramref name="size"/>.</exception>
@@ -33,13 +48,6 @@ internal sealed class EntrySorter(RangeOp op)
         if (isByValue && !TryCountValues(entries, size))
         {
             return;
-        }
-
-        // The last doubling must not go far beyond what the answer may keep.
-        if (size.HasTurn && !isByValue && Count + entries.Length > _entries.Capacity)
-        {
-            var most = Math.Min(2L * _limit, Math.Min(2L * Count, size.RoomVersions) + size.KeysAtOnce);
-            _entries.Capacity = _ranks.Capacity = (int)Math.Max(_entries.Capacity, most);
         }
 
         foreach (ref readonly var entry in entries)

@@ -23,8 +23,8 @@ internal sealed class FoundRange(RangeOp op, long now, Revision before)
     /// <summary>The versions that have passed the filters, in the order of the search.</summary>
     public List<IndexEntry> Entries { get; } = [];
 
-    /// <summary>The number of versions that the search keeps in memory between two steps.</summary>
-    public int KeptCount => _sorter?.Count ?? Entries.Count;
+    /// <summary>The number of keys that exist now, up to the limit. An earlier revision can have more.</summary>
+    public long Expected { get; set; }
 
     /// <summary>The number of keys in the range, as far as it was searched.</summary>
     public long Count { get; set; }
@@ -47,9 +47,6 @@ internal sealed class FoundRange(RangeOp op, long now, Revision before)
     /// <summary>Whether further keys can change only the count.</summary>
     public bool IsPastLimit => _matches > Keep;
 
-    /// <summary>Whether <see cref="EndStep"/> empties <see cref="Entries"/>.</summary>
-    public bool IsStreamed => _sorter is not null;
-
     /// <summary>Counts the next key of the range, and collects its version if the result may need it.</summary>
     public void Add(in IndexEntry entry)
     {
@@ -60,10 +57,15 @@ internal sealed class FoundRange(RangeOp op, long now, Revision before)
         }
     }
 
-    /// <summary>Passes the versions of a step to the sorter. Call it outside the store's lock.</summary>
+    /// <summary>Passes the versions of a step to the sorter, or makes room for the next step.</summary>
+    /// <remarks>Call it outside the store's lock. If the memory is in use, the search ends early.</remarks>
     public void EndStep(ValueReader reader, AnswerSize size)
     {
-        if (_sorter is not null)
+        if (!(_sorter?.TryGrow(Entries.Count, size) ?? TryGrow(size)))
+        {
+            Next = null;
+        }
+        else if (_sorter is not null)
         {
             _sorter.Add(CollectionsMarshal.AsSpan(Entries), reader, size);
             Entries.Clear();
@@ -101,6 +103,21 @@ internal sealed class FoundRange(RangeOp op, long now, Revision before)
     }
 
     private static bool IsBound(long max) => max != 0;
+
+    private bool TryGrow(AnswerSize size)
+    {
+        if (Next is null || Math.Min(Keep, Entries.Count + size.KeysAtOnce) <= Entries.Capacity)
+        {
+            return true;
+        }
+
+        // A list that always grew by doubling would allocate up to four times its content.
+        var doubled = 2L * Entries.Count;
+        var likely = Entries.Count > Expected ? doubled : op.IsFiltered ? Math.Min(doubled, Expected) : Expected;
+        var capacity = size.TryGrow(Entries.Capacity, Math.Min(Keep, likely + size.KeysAtOnce), IndexEntry.ListedBytes);
+        Entries.Capacity = capacity ?? Entries.Capacity;
+        return capacity is not null;
+    }
 
     private List<KeyValue> Read(List<IndexEntry> entries, ValueReader reader, bool mayBeKept)
     {

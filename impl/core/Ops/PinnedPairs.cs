@@ -10,9 +10,6 @@ namespace Vigil.Core;
 /// </remarks>
 internal sealed class PinnedPairs : IReadOnlyList<KeyValue>
 {
-    /// <summary>The memory of an <see cref="IndexEntry"/>.</summary>
-    private const int EntryBytes = 80;
-
     /// <summary>A piece is read ahead, encoded, and buffered by the transport.</summary>
     private const int BufferedPieces = 3;
 
@@ -31,7 +28,7 @@ internal sealed class PinnedPairs : IReadOnlyList<KeyValue>
             SharedBytes += entry.Version.Segment.IsInMemory ? entry.Version.Length : 0;
         }
 
-        OwnBytes = ((long)entries.Capacity * EntryBytes) + Math.Min(pairBytes, BufferedPieces * pieceBytes);
+        OwnBytes = ((long)entries.Capacity * IndexEntry.ListedBytes) + Math.Min(pairBytes, BufferedPieces * pieceBytes);
     }
 
     /// <summary>The versions, without their values.</summary>

@@ -9,9 +9,6 @@ internal sealed class RangeReader(Keyspace keyspace, OpCounts counts, StoreScale
 {
     private readonly PageCounts _pages = new(keyspace, counts, scale.CountedPages);
 
-    /// <summary>Held by the one search that may keep many versions. It is taken before the store's lock.</summary>
-    private readonly object _largeSearch = new();
-
     /// <summary>
     /// Begins to find the versions of a range; <see cref="Collect"/> finds them. Sorting
     /// and reading them doesn't need the store, and so happens later.
@@ -45,7 +42,6 @@ internal sealed class RangeReader(Keyspace keyspace, OpCounts counts, StoreScale
     {
         while (found.Next is not null)
         {
-            size.TakeTurnIfLarge(_largeSearch, found.KeptCount);
             using (storeLock.Enter())
             {
                 Collect(found, size);
@@ -66,14 +62,10 @@ internal sealed class RangeReader(Keyspace keyspace, OpCounts counts, StoreScale
         var filter = new KeyFilter(IncludesLive: true, ChangedFrom: found.Before.Main);
         var cursor = found.IsBackward ? keyspace.Keys.SeekLast(rest, filter) : keyspace.Keys.Seek(rest.Key, filter);
         found.Next = null;
-        var (count, capacity) = (found.Entries.Count, found.Entries.Capacity);
-        if (keep > 0 && (capacity == 0 || (size.HasTurn && capacity < count + maxKeys)))
+        if (keep > 0 && found.Entries.Capacity == 0)
         {
-            // A list that grows by doubling would allocate up to four times as much.
-            var expected = range.IsSingle || keep == 1 ? 1 : Math.Min(keep, keyspace.Keys.CountLive(range));
-            var isKnown = !found.IsStreamed && !found.Op.IsFiltered;
-            var wanted = isKnown ? expected : Math.Min(expected, (2L * count) + maxKeys);
-            found.Entries.Capacity = (int)Math.Max(capacity, Math.Min(wanted, size.RoomVersions + maxKeys));
+            found.Expected = range.IsSingle || keep == 1 ? 1 : Math.Min(keep, keyspace.Keys.CountLive(range));
+            found.Entries.Capacity = (int)Math.Min(found.Expected, maxKeys);
         }
 
         while (cursor.TryNext(out var index) && range.Contains(index.Key))

@@ -37,7 +37,7 @@ internal sealed class UnreadAnswer : IDisposable
         var isBusy = false;
         try
         {
-            using var size = new AnswerSize(_options, memory);
+            var size = new AnswerSize(_options, memory);
             var result = Read(_result, new ValueReader(), size);
             isBusy = size.IsBusy;
             return isBusy ? throw new MemoryBusyException() : result;

@@ -21,6 +21,9 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext? c
     /// <summary>The memory that was requested since the last release, and the memory that is reserved.</summary>
     private long _requestedCost, _reservedCost;
 
+    /// <summary>The part of the requested memory that is for a search, and that its pairs haven't reused yet.</summary>
+    private long _searchCost;
+
     /// <summary>The time after which a wait for memory fails.</summary>
     public TimeSpan MaxWait { get; init; } = MemoryShare.MaxWait;
 
@@ -60,6 +63,20 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext? c
     public bool TryReserve(long bytes) => TryCover(Copies * bytes);
 
     /// <inheritdoc/>
+    public bool TryReserveSearch(long bytes)
+    {
+        var listBytes = _searchCost + bytes;
+        var isCovered = TryCover(listBytes);
+        _searchCost = listBytes;
+        if (isCovered)
+        {
+            account.Heap?.KeepRoom(listBytes);
+        }
+
+        return isCovered;
+    }
+
+    /// <inheritdoc/>
     public bool TryPin(PinnedPairs pairs)
     {
         // Values in the store's memory cost nothing, unless earlier responses already keep much compacted memory.
@@ -76,7 +93,8 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext? c
     /// <summary>Reserves an exact amount of memory. If that fails, call <see cref="WaitAsync"/>.</summary>
     public bool TryCover(long cost)
     {
-        _requestedCost += cost;
+        var reused = Math.Min(cost, _searchCost);
+        (_requestedCost, _searchCost) = (_requestedCost + cost - reused, _searchCost - reused);
         var isCovered = _requestedCost <= Math.Max(_reservedCost, SmallCost);
         if (IsBusy || isCovered || (context is not null && FindTransport() is null))
         {
@@ -168,7 +186,7 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext? c
         _reservations?.Clear();
         _keptFiles?.ForEach(static files => files.Dispose());
         _keptFiles?.Clear();
-        (_requestedCost, _reservedCost, IsBusy) = (0, 0, false);
+        (_requestedCost, _reservedCost, _searchCost, IsBusy) = (0, 0, 0, false);
     }
 
     /// <inheritdoc/>

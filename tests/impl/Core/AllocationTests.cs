@@ -45,6 +45,29 @@ public sealed class AllocationTests
         AssertEach(110, Compared, () => Assert.Equal(different is null, _store.Txn(request).Value.Succeeded));
     }
 
+    [Theory]
+    [InlineData(false, false, SortTarget.Key)]
+    [InlineData(true, false, SortTarget.Key)]
+    [InlineData(false, true, SortTarget.Key)]
+    [InlineData(false, false, SortTarget.Mod)]
+    public void A_search_allocates_no_long_list_while_the_memory_is_in_use(
+        bool isDeleted, bool isFiltered, SortTarget order)
+    {
+        const int Found = 50_000;
+        var store = new WatchableStore(new StoreOptions { AnswerBytesMax = 250 * Found });
+        for (var i = 0; i < Found; i++)
+        {
+            store.Put(new PutOp($"key/{i:d5}", ""));
+        }
+
+        var revision = store.CurrentRevision;
+        store.DeleteRange(new DeleteRangeOp(isDeleted ? All : "absent"));
+        var read = new RangeOp(All) { Revision = revision, MinModRevision = isFiltered ? 1 : 0, SortTarget = order };
+
+        AssertEach(20, Found, () => Assert.Throws<MemoryBusyException>(() => store.Range(read, new BusyMemory())));
+        Assert.Equal(Found, store.Range(read, new AnyMemory()).Value.Kvs.Count);
+    }
+
     [Fact]
     public void Compacting_the_history_of_one_key_in_steps_does_not_copy_it_at_each_step()
     {
@@ -132,5 +155,12 @@ public sealed class AllocationTests
     private sealed class AnyMemory : IResponseMemory
     {
         public bool TryReserve(long bytes) => true;
+    }
+
+    private sealed class BusyMemory : IResponseMemory
+    {
+        public bool TryReserve(long bytes) => false;
+
+        public bool TryReserveSearch(long bytes) => false;
     }
 }
