@@ -39,6 +39,11 @@ internal sealed class LastWrites(TimeProvider time) : Interceptor
             // At a deadline, gRPC completes the response before it cancels the call. A write in between fails.
             throw new RpcException(new Status(StatusCode.DeadlineExceeded, "Deadline Exceeded"));
         }
+        catch (InvalidOperationException) when (context.GetHttpContext().RequestAborted.IsCancellationRequested)
+        {
+            // Kestrel marks a request as aborted before it cancels the token that the service has.
+            throw new RpcException(Status.DefaultCancelled);
+        }
         finally
         {
             await writer.EndAsync(context);
