@@ -14,6 +14,9 @@ public enum EventType
 /// <remarks>An event is immutable. Watchers that are up to date share the same instance.</remarks>
 public sealed class Event
 {
+    /// <summary>The memory of an event besides its keys and values.</summary>
+    internal const int OverheadBytes = 160;
+
     /// <summary>Separate fields take 8 bytes less than a <see cref="Core.Revision"/>, which has padding.</summary>
     private readonly long _mainRevision;
     private readonly int _subRevision;
@@ -35,7 +38,7 @@ public sealed class Event
         Kv = kv;
         PrevKv = prevKv;
         (_mainRevision, _subRevision) = (kv.ModRevision, sub);
-        SizeBytes = 160 + kv.SizeBytes + (prevKv?.SizeBytes ?? 0) + unreadBytes;
+        SizeBytes = OverheadBytes + kv.SizeBytes + (prevKv?.SizeBytes ?? 0) + unreadBytes;
     }
 
     /// <summary>Gets the kind of change: a put or a delete.</summary>

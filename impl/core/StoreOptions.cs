@@ -73,8 +73,8 @@ public sealed record StoreOptions
         init;
     } = long.MaxValue;
 
-    /// <summary>The memory of a watcher's events beyond which a write leaves them to be read from history.</summary>
-    internal long NotifiedBytesMax { get; init; } = long.MaxValue;
+    /// <summary>The memory of a watcher's events beyond which they are only created after a reservation.</summary>
+    internal long NotifiedBytesMax { get => Math.Max(field, BufferBytesMax); init; } = long.MaxValue;
 
     /// <exception cref="ArgumentOutOfRangeException">A limit is below 1.</exception>
     internal StoreOptions Checked()

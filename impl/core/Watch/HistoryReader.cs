@@ -11,25 +11,25 @@ namespace Vigil.Core;
 /// <param name="maxBytes">See <see cref="StoreOptions.RevisionBytesMax"/>; nothing is added beyond it.</param>
 internal sealed class HistoryReader(Keyspace keyspace, OpCounts counts, StoreScale scale, long maxBytes)
 {
+    private long _maxHeldBytes = long.MaxValue;
+    private long _leftOutBytes;
+
     /// <summary>
     /// Copies matching events from history to the watcher's buffer, from its next revision on, until the buffer is
     /// full, the current revision is reached, or <paramref name="maxSteps"/> revisions were examined.
     /// </summary>
+    /// <param name="watcher">The watcher.</param>
+    /// <param name="maxSteps">The most revisions to examine.</param>
+    /// <param name="maxHeldBytes">The size of the buffer beyond which events are only counted.</param>
     /// <returns>
-    /// The first revision that was not examined or did not fit; the current revision + 1 if there was none.
+    /// The first revision that was not examined or did not fit, or else the current revision + 1. Also the size of the
+    /// events that were only counted. If there are any, the buffer has an incomplete revision, and must be cleared.
     /// </returns>
-    public long Read(Watcher watcher, int maxSteps)
+    public (long Next, long LeftOutBytes) Read(Watcher watcher, int maxSteps, long maxHeldBytes)
     {
-        if (watcher.Options.Range.IsSingle)
-        {
-            return ReadKeyHistory(watcher, maxSteps);
-        }
-
-        // If every watcher of a narrow range read the whole log, many such watchers would take quadratic time.
-        var prefersIndex = watcher.NextRevision >= watcher.ReadsLogUntil && IsLogSparse(watcher);
-        return prefersIndex && FindChangedKeys(watcher, maxSteps) is { } keys
-            ? MergeKeyHistories(watcher, keys, maxSteps)
-            : ReadLog(watcher, maxSteps);
+        (_maxHeldBytes, _leftOutBytes) = (maxHeldBytes, 0);
+        var next = Read(watcher, maxSteps);
+        return (next, _leftOutBytes);
     }
 
     /// <summary>Replaces the events that lack their previous pairs, which other watchers may share.</summary>
@@ -42,6 +42,20 @@ internal sealed class HistoryReader(Keyspace keyspace, OpCounts counts, StoreSca
                 change = new Event(change.Kv, previous.Resolve(unread), change.Revision.Sub);
             }
         }
+    }
+
+    private long Read(Watcher watcher, int maxSteps)
+    {
+        if (watcher.Options.Range.IsSingle)
+        {
+            return ReadKeyHistory(watcher, maxSteps);
+        }
+
+        // If every watcher of a narrow range read the whole log, many such watchers would take quadratic time.
+        var prefersIndex = watcher.NextRevision >= watcher.ReadsLogUntil && IsLogSparse(watcher);
+        return prefersIndex && FindChangedKeys(watcher, maxSteps) is { } keys
+            ? MergeKeyHistories(watcher, keys, maxSteps)
+            : ReadLog(watcher, maxSteps);
     }
 
     /// <remarks>The same before and after compacted history is freed, as on every other member.</remarks>
@@ -171,7 +185,7 @@ internal sealed class HistoryReader(Keyspace keyspace, OpCounts counts, StoreSca
             return true;
         }
 
-        var isBatchFull = watcher.Buffer.SizeBytes >= watcher.Stream.BatchBytesMax;
+        var isBatchFull = watcher.Buffer.SizeBytes >= Math.Min(watcher.Stream.BatchBytesMax, _maxHeldBytes);
         if (isBatchFull && watcher.Buffer.LastRevision != version.ModRevision)
         {
             return false;
@@ -179,6 +193,13 @@ internal sealed class HistoryReader(Keyspace keyspace, OpCounts counts, StoreSca
 
         var unread = watcher.Stream.Unread;
         var previous = watcher.WantsPrevious ? FindPrevious(index, version.Revision) : null;
+        if (watcher.Buffer.SizeBytes > _maxHeldBytes)
+        {
+            var previousBytes = previous is { } pair ? pair.Key.Length + pair.Version.Length : 0;
+            _leftOutBytes += Event.OverheadBytes + index.Key.Length + version.Length + previousBytes;
+            return watcher.Buffer.SizeBytes + _leftOutBytes <= maxBytes;
+        }
+
         var kv = unread.Add(new IndexEntry(index.Key, version));
         var prevKv = previous is { } before ? unread.Add(before) : null;
         var unreadBytes = version.Length - kv.Value.Length + (previous?.Version.Length - prevKv?.Value.Length ?? 0);

@@ -47,8 +47,9 @@ internal sealed class StoreTest : IStoreTarget
         {
             Tuning = _draw.Chance("small buffers", 25) ? Tuning.SmallBuffers : Tuning.None,
         };
+        var answerBytes = _draw.OneOf("answer bytes", AnswerSizes);
         _store = new WatchableStore(
-            options.ToStoreOptions() with { AnswerBytesMax = _draw.OneOf("answer bytes", AnswerSizes) });
+            options.ToStoreOptions() with { AnswerBytesMax = answerBytes, NotifiedBytesMax = answerBytes / 4 });
         StateRow.Follow(world.Scheduler.StateLog, () => StateRow.Of("store", _store));
         _runner = new StoreRunner(this, _model, Fail);
         _schema = new SchemaRandom(_draw, () => Now.Revision) { Variations = _draw };

@@ -117,6 +117,22 @@ public sealed class AllocationTests
     }
 
     [Fact]
+    public void A_catch_up_creates_the_events_of_a_large_revision_only_after_a_reservation()
+    {
+        var store = new WatchableStore(new StoreOptions { BufferBytesMax = 5_000, NotifiedBytesMax = 10_000 });
+        Array.ForEach(Puts, put => store.Put(put));
+        store.DeleteRange(new DeleteRangeOp(All));
+        var watch = new WatchOptions { Range = All, StartRevision = store.CurrentRevision, PrevKv = true };
+        using var busy = store.OpenStream(Keys, new BusyMemory());
+        using var free = store.OpenStream(Keys, new AnyMemory());
+        busy.Create(watch);
+        free.Create(watch);
+
+        AssertEach(30, Keys, () => Assert.Equal(0, CountEvents(busy)));
+        Assert.Equal(Keys, CountEvents(free));
+    }
+
+    [Fact]
     public void A_delete_copies_no_more_previous_values_than_a_watcher_may_buffer()
     {
         var store = new WatchableStore(new StoreOptions { BufferBytesMax = 100_000 });
