@@ -11,7 +11,7 @@ public sealed class ClusterShrinkTests
     [Fact]
     public void A_cluster_failure_shrinks_to_a_few_steps()
     {
-        var failure = SuiteSearch.Of(DeliberateBugs.OfSweep("CompactLocally")!.Setup, 1000).Run().Failure;
+        var failure = SuiteSearch.Of(DeliberateBugs.OfSweep("ReadWithoutIndex")!.Setup, 1000).Run().Failure;
         Assert.NotNull(failure);
         Assert.True(failure.Steps > 40, "This one is large, or there is nothing to see.");
         var smallest = FailureShrinker.Within(300).Shrink(failure).Smallest;
