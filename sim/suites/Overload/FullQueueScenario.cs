@@ -12,7 +12,7 @@ internal static class FullQueueScenario
     private const int MaxProposals = 2;
     private static readonly TimeSpan Retention = TimeSpan.FromSeconds(4);
 
-    /// <summary>Lets leases expire and history age during a flood of writes, and checks that both are removed.</summary>
+    /// <summary>Lets leases expire and history age during a flood of writes. Both must be removed.</summary>
     public static async Task RunAsync(SimWorld world)
     {
         var cluster = await ClusterSteps.StartAsync(world, new WorldOptions { Members = 3 }, static plan => plan with
