@@ -15,11 +15,7 @@ internal sealed class HeldResult(StoreEngine engine) : IDisposable
     /// <summary>The size of the smallest batch. A result of up to twice this size is not counted.</summary>
     private const int SmallBytes = 1024;
 
-    private readonly ResponseMemory _memory = new(engine.Member.Memory, context: null)
-    {
-        Share = engine.Member.Memory.Held,
-        SmallBytes = Math.Min(2 * SmallBytes, engine.Member.Memory.Plan.SmallResponseBytes),
-    };
+    private readonly ResponseMemory _memory = CreateMemory(engine.Member.Memory);
 
     /// <summary>Whether the reserved memory is for the next read.</summary>
     private bool _hasWaited;
@@ -91,6 +87,17 @@ internal sealed class HeldResult(StoreEngine engine) : IDisposable
         cancellationToken);
 
     public void Dispose() => _memory.Release();
+
+    private static ResponseMemory CreateMemory(MemoryAccount account)
+    {
+        // Thousands of new enumerators can fill the heap without any write, which would make room.
+        account.Heap?.KeepRoom();
+        return new(account, context: null)
+        {
+            Share = account.Held,
+            SmallBytes = Math.Min(2 * SmallBytes, account.Plan.SmallResponseBytes),
+        };
+    }
 
     private ValueTask<RangeResult> ReadWholeAsync(RangeOp request, CancellationToken cancellationToken)
     {

@@ -127,4 +127,30 @@ public sealed class ResultMemoryTests : IDisposable
             return busy[^1].MoveNextAsync().AsTask();
         }
     }
+
+    [Fact]
+    public async Task Each_new_enumerator_makes_room_in_the_heap()
+    {
+        var heap = new CountingHeap();
+        await using var store = new VigilStore(
+            StoreEngine.CreateInMemory(new(), RealEnvironment.Instance with { Heap = heap }));
+        await store.PutAsync("k/1", "value");
+        var before = heap.Requests;
+
+        await store.WatchAsync(StoreWatchOptions.For(All) with { StartRevision = 1 }).FirstAsync();
+        await store.ScanAsync(All).FirstAsync();
+
+        Assert.Equal(before + 2, heap.Requests);
+    }
+
+    private sealed class CountingHeap : IHeap
+    {
+        public int Requests { get; private set; }
+
+        public long UsedBytes => 0;
+
+        public void Collect(bool isUrgent) => throw new NotSupportedException("The heap has no garbage.");
+
+        public void KeepRoom(long bytes) => Requests++;
+    }
 }
