@@ -133,6 +133,20 @@ public sealed class AllocationTests
     }
 
     [Fact]
+    public void A_large_delete_buffers_no_events()
+    {
+        var store = new WatchableStore(new StoreOptions { BufferBytesMax = 5_000, NotifiedBytesMax = 100_000 });
+        Array.ForEach(Puts, put => store.Put(put));
+        using var stream = store.OpenStream();
+        stream.Create(new WatchOptions { Range = All });
+
+        store.DeleteRange(new DeleteRangeOp(All));
+
+        Assert.Equal(0, store.ReadStats().BufferedBytesPeak);
+        Assert.Equal(Keys, CountEvents(stream));
+    }
+
+    [Fact]
     public void A_delete_copies_no_more_previous_values_than_a_watcher_may_buffer()
     {
         var store = new WatchableStore(new StoreOptions { BufferBytesMax = 100_000 });
