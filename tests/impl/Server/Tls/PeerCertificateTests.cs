@@ -163,7 +163,7 @@ public sealed class PeerCertificateTests : IAsyncLifetime
         var advertised = _initial.Split(',')
             .Where(member => member.StartsWith($"{name}=", StringComparison.Ordinal))
             .Select(member => member[2..]);
-        _members[name] = await VigilHost.StartAsync(
+        var started = await VigilHost.StartAsync(
             new VigilServerOptions
             {
                 Name = name,
@@ -187,6 +187,12 @@ public sealed class PeerCertificateTests : IAsyncLifetime
                 },
             },
             _files.Token);
+
+        // Several members start at once.
+        lock (_members)
+        {
+            _members[name] = started;
+        }
     }
 
     private VigilClient Client(string name) => VigilChannel.Connect(
