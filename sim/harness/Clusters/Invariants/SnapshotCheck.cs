@@ -24,6 +24,8 @@ internal sealed class SnapshotCheck(Action<Law, string> fail)
         var state = new MemberFields($"{name} after {moment}", assembly);
         if (!_byEntry.TryAdd(entry, state) && state.FindDifference(_byEntry[entry]) is { } difference)
         {
+            // The members would differ at every later snapshot too.
+            End();
             fail(Law.MembersAgree, $"At entry {entry}, {difference}");
         }
     }
