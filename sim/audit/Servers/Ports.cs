@@ -11,9 +11,10 @@ namespace Vigil.Sim.Audit;
 /// </remarks>
 internal static class Ports
 {
-    private const int First = 10_000;
+    /// <summary>Browsers refuse to connect to port 10080.</summary>
+    private const int First = 10_100;
     private const int Blocks = 20;
-    private const int BlockSize = 500;
+    private const int BlockSize = 495;
 
     private static readonly Lazy<TcpListener> Claim = new(static () => Enumerable.Range(0, Blocks)
         .Select(static block => TryListen(First + (block * BlockSize))).FirstOrDefault(static one => one is not null)
