@@ -76,6 +76,10 @@ public sealed record StoreOptions
     /// <summary>The memory of a watcher's events beyond which they are only created after a reservation.</summary>
     internal long NotifiedBytesMax { get => Math.Max(field, BufferBytesMax); init; } = long.MaxValue;
 
+    /// <summary>Frees garbage if the heap is nearly full. Hashes and backups call it outside the lock.</summary>
+    /// <remarks>They create garbage in proportion to the store, without passing any admission.</remarks>
+    internal Action? KeepRoom { get; init; }
+
     /// <exception cref="ArgumentOutOfRangeException">A limit is below 1.</exception>
     internal StoreOptions Checked()
     {

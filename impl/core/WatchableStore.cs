@@ -48,7 +48,7 @@ public sealed class WatchableStore
         _delivery = new WatchDelivery(_lock, _mvcc, _registry, options);
         _reader = new StoreReader(_lock, _mvcc, Pins, options);
         _writer = new StoreWriter(_lock, _mvcc, _delivery, Pins, options);
-        _snapshots = new SnapshotCollector(_lock, _mvcc);
+        _snapshots = new SnapshotCollector(_lock, _mvcc, options);
         Costs = new RequestCosts(_lock, _mvcc);
         Segments = new SegmentMaintenance(_lock, _mvcc, _registry, Pins, Scale);
     }

@@ -40,8 +40,12 @@ internal sealed class StoreEngine : IAsyncDisposable
 
         // The WAL must replay with any limit, so requests are checked before they get to the store.
         var scale = FitScale(options.Limits.Scale, log?.Storage.Space, seams.Memory.Plan);
-        Store = new WatchableStore(
-            seams.Memory.Plan.LimitEmbedded(options.Limits) with { TxnOpsMax = int.MaxValue, Scale = scale });
+        Store = new WatchableStore(seams.Memory.Plan.LimitEmbedded(options.Limits) with
+        {
+            TxnOpsMax = int.MaxValue,
+            Scale = scale,
+            KeepRoom = () => environment.Heap?.KeepRoom(),
+        });
         _replica = new ReplicaAssembly(
             seams,
             new ServerIdentity(ids.ClusterId, ids.MemberId),

@@ -2,14 +2,14 @@ namespace Vigil.Core;
 
 /// <summary>Collects what a store retains, for hashes, backups and new members.</summary>
 /// <remarks>Thread-safe: it takes the store's lock, for a bounded number of keys at a time.</remarks>
-internal sealed class SnapshotCollector(StoreLock storeLock, MvccStore mvcc)
+internal sealed class SnapshotCollector(StoreLock storeLock, MvccStore mvcc, StoreOptions options)
 {
     /// <inheritdoc cref="WatchableStore.OpenSnapshot"/>
-    public Result<StoreSnapshot> Open(long revision) => Read(revision, static (snapshot, versions) =>
+    public Result<StoreSnapshot> Open(long revision) => Read(revision, (snapshot, versions) =>
     {
         var entries = new List<IndexEntry>(versions);
         entries.AddRange(snapshot.Entries);
-        return StoreSnapshot.Of(snapshot.Metadata, entries, StoreSnapshot.Measure(entries));
+        return StoreSnapshot.Of(snapshot.Metadata, entries, StoreSnapshot.Measure(entries), options.KeepRoom);
     });
 
     /// <summary>Reads a snapshot in steps, without memory for all its versions.</summary>
@@ -41,7 +41,7 @@ internal sealed class SnapshotCollector(StoreLock storeLock, MvccStore mvcc)
 
         using (hold)
         {
-            return read(StoreSnapshot.Of(metadata, Collect(keyspace, metadata)), versions);
+            return read(StoreSnapshot.Of(metadata, Collect(keyspace, metadata), keepRoom: options.KeepRoom), versions);
         }
     }
 

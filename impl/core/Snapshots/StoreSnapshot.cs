@@ -3,6 +3,9 @@ namespace Vigil.Core;
 /// <summary>Represents an immutable copy of the complete state of a store at one revision.</summary>
 public sealed class StoreSnapshot
 {
+    /// <summary>The bytes of events between two calls of <see cref="StoreOptions.KeepRoom"/>.</summary>
+    private const int StepBytes = 1 << 20;
+
     /// <param name="metadata">The revisions and the leases.</param>
     /// <param name="stream">The events; may be enumerated several times, and from several threads.</param>
     internal StoreSnapshot(SnapshotMetadata metadata, IEnumerable<Event> stream) =>
@@ -64,21 +67,32 @@ public sealed class StoreSnapshot
     /// <param name="metadata">The revisions and the leases.</param>
     /// <param name="entries">The retained versions, ordered by key and then by revision.</param>
     /// <param name="measured">See <see cref="Measured"/>.</param>
+    /// <param name="keepRoom">See <see cref="StoreOptions.KeepRoom"/>.</param>
     internal static StoreSnapshot Of(
-        SnapshotMetadata metadata, IEnumerable<IndexEntry> entries, (long Count, long Bytes)? measured = null) =>
-        new(metadata, Read(entries, metadata.CompactRevision)) { Entries = entries, Measured = measured };
+        SnapshotMetadata metadata,
+        IEnumerable<IndexEntry> entries,
+        (long Count, long Bytes)? measured = null,
+        Action? keepRoom = null) =>
+        new(metadata, Read(entries, metadata.CompactRevision, keepRoom)) { Entries = entries, Measured = measured };
 
     /// <summary>Counts versions, and the bytes of their keys and values.</summary>
     internal static (long Count, long Bytes) Measure(IEnumerable<IndexEntry> entries) => entries.Aggregate(
         (Count: 0L, Bytes: 0L),
         static (sum, entry) => (sum.Count + 1, sum.Bytes + entry.Key.Length + entry.Version.Length));
 
-    private static IEnumerable<Event> Read(IEnumerable<IndexEntry> entries, long compacted)
+    private static IEnumerable<Event> Read(IEnumerable<IndexEntry> entries, long compacted, Action? keepRoom)
     {
-        var reader = new ValueReader();
+        var (reader, readBytes) = (new ValueReader(), 0L);
         KeyValue? before = null;
         foreach (var entry in entries)
         {
+            readBytes += entry.KeptBytes;
+            if (readBytes >= StepBytes)
+            {
+                keepRoom?.Invoke();
+                readBytes = 0;
+            }
+
             var kv = reader.Read(entry);
             var follows = kv.ModRevision > compacted && before is { IsTombstone: false } && before.Key == kv.Key;
             yield return new Event(kv, follows ? before : null, entry.Version.Sub);

@@ -106,7 +106,8 @@ internal sealed partial class VigilMember(
             EtcdVersion = set.EtcdVersion,
             ClientUrls = set.AdvertiseClientUrls ?? set.ClientUrls,
         };
-        var store = new WatchableStore(memory.Plan.Limit(set.Store) with { TxnOpsMax = int.MaxValue });
+        var store = new WatchableStore(
+            memory.Plan.Limit(set.Store) with { TxnOpsMax = int.MaxValue, KeepRoom = () => memory.Heap?.KeepRoom() });
         _assembly = new MemberAssembly(
             new MemberSeams(time, entropy, spawner, (what, e) => _logger.LogError(e, "{Task} failed", what))
             {

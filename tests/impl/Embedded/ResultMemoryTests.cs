@@ -143,6 +143,26 @@ public sealed class ResultMemoryTests : IDisposable
         Assert.Equal(before + 2, heap.Requests);
     }
 
+    [Fact]
+    public async Task Hashes_and_backups_make_room_in_the_heap_while_they_read()
+    {
+        const int Megabytes = 8;
+        var heap = new CountingHeap();
+        var engine = StoreEngine.CreateInMemory(new(), RealEnvironment.Instance with { Heap = heap });
+        await using var store = new VigilStore(engine);
+        for (var i = 0; i < Megabytes; i++)
+        {
+            await store.PutAsync($"k/{i}", new byte[1 << 20]);
+        }
+
+        var before = heap.Requests;
+
+        Assert.True(engine.Store.Hash().IsOk);
+        Assert.Equal(Megabytes, engine.Store.OpenSnapshot().Value.Stream.Count());
+
+        Assert.Equal(before + (2 * Megabytes), heap.Requests);
+    }
+
     private sealed class CountingHeap : IHeap
     {
         public int Requests { get; private set; }
