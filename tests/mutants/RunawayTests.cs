@@ -32,18 +32,23 @@ public sealed class RunawayTests
 
     [Theory]
     [InlineData("run", "\nseed +0x.*\nby seed ")]
-    [InlineData("run --suite Store", "\nseed +0x.*\nby seed ")]
-    [InlineData("run --members 3", "\nseed +0x.*\nby seed ")]
     [InlineData("sweep --out parts", "\nseed +0x")]
-    [InlineData("run --guided", "")]
     [InlineData("exhaust --scope compact", "")]
-    [InlineData("exhaust --scope watch-resync", "")]
     public void A_command_reports_a_step_that_allocates_without_end(string line, string origin)
     {
         using var folder = new TemporaryFolder();
         var report = Run(folder, $"{line} --mutant {Allocating}");
         Assert.Matches($"BROKEN .* It holds more than 768 MiB of memory.*{origin}", report);
     }
+
+    [Theory]
+    [InlineData("run --suite Store", "\nseed +0x.*\nby seed ")]
+    [InlineData("run --members 3", "\nseed +0x.*\nby seed ")]
+    [InlineData("run --guided", "")]
+    [InlineData("exhaust --scope watch-resync", "")]
+    [Trait("Category", "Long")]
+    public void Each_mode_reports_a_step_that_allocates_without_end(string line, string origin) =>
+        A_command_reports_a_step_that_allocates_without_end(line, origin);
 
     /// <summary>A small heap is full before the watchdog looks at it, as a large heap is on a busy machine.</summary>
     [Fact]

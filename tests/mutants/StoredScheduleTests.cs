@@ -92,6 +92,7 @@ public sealed class StoredScheduleTests
 
     /// <summary>One test, because the cases of a theory would share one core.</summary>
     [Fact]
+    [Trait("Category", "Long")]
     public void Every_stored_schedule_has_a_page_with_the_steps_and_the_states_of_its_trace()
     {
         var paths = new[] { OfMutants, CorpusTests.Folder }.SelectMany(static folder => Directory.GetFiles(folder));

@@ -12,16 +12,8 @@ namespace Vigil.Tests.Sim.Workers;
 public sealed class SweepWorkerTests
 {
     [Theory]
-    [InlineData(Strategy.Random, 2)]
     [InlineData(Strategy.Random, 5)]
-    [InlineData(Strategy.Pos, 2)]
-    [InlineData(Strategy.Pct3, 2)]
-    [InlineData(Strategy.FairPct3, 3)]
-    [InlineData(Strategy.Urw, 3)]
-    [InlineData(Strategy.Surw, 2)]
-    [InlineData(Strategy.Delay2, 5)]
     [InlineData(Strategy.QLearning, 2)]
-    [InlineData(Strategy.Mutation, 3)]
     [InlineData(Strategy.Portfolio, 2)]
     [Trait("Category", "Slow")]
     public void A_sweep_has_the_same_result_with_several_workers(Strategy strategy, int count)
@@ -29,6 +21,19 @@ public sealed class SweepWorkerTests
         var search = SuiteSearch.Of(new(SuiteCatalog.Server), 60, strategy, seed: 77) with { CheckEvery = 7 };
         Assert.Equal(Words(search, 1), Words(search, count));
     }
+
+    [Theory]
+    [InlineData(Strategy.Random, 2)]
+    [InlineData(Strategy.Pos, 2)]
+    [InlineData(Strategy.Pct3, 2)]
+    [InlineData(Strategy.FairPct3, 3)]
+    [InlineData(Strategy.Urw, 3)]
+    [InlineData(Strategy.Surw, 2)]
+    [InlineData(Strategy.Delay2, 5)]
+    [InlineData(Strategy.Mutation, 3)]
+    [Trait("Category", "Long")]
+    public void A_sweep_has_the_same_result_with_each_strategy(Strategy strategy, int count) =>
+        A_sweep_has_the_same_result_with_several_workers(strategy, count);
 
     [Theory]
     [InlineData(Strategy.Random)]
