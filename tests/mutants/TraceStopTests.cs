@@ -8,6 +8,7 @@ using Xunit;
 namespace Vigil.Tests.Mutants;
 
 /// <summary><c>replay --debug</c> stops while the step is happening, so its code is on the stack.</summary>
+[Trait("Category", "Slow")]
 public sealed class TraceStopTests
 {
     [Fact]
@@ -70,7 +71,6 @@ public sealed class TraceStopTests
     });
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task The_command_prints_the_trace_and_waits_in_its_own_process()
     {
         using var file = TemporaryFile.With(Explained.Stored("RepeatAfterSync").Write());

@@ -8,6 +8,7 @@ using Xunit;
 namespace Vigil.Tests.Etcd.Contracts;
 
 /// <summary>Runs the contracts on Vigil behind the weak layer. <see cref="OnRealEtcd"/> runs the same ones.</summary>
+[Trait("Category", "Slow")]
 public sealed class OnSimulatedEtcd
 {
     /// <summary>The behaviors that a test can provoke in a real etcd, without overload or a slow disk.</summary>
@@ -28,7 +29,6 @@ public sealed class OnSimulatedEtcd
     [InlineData(nameof(Weakness.CompactedWatchesStay))]
     [InlineData(nameof(Weakness.NegativeRevisions))]
     [InlineData(nameof(Weakness.LimitBeforeSort))]
-    [Trait("Category", "Slow")]
     public void The_contract_notices_a_missing_behavior(string name)
     {
         var others = Provokable & ~Enum.Parse<Weakness>(name);

@@ -15,6 +15,7 @@ using Xunit;
 namespace Vigil.Tests.Impl.Server;
 
 /// <summary>What programs that start and inspect a member expect from etcd.</summary>
+[Trait("Category", "Slow")]
 public sealed class LauncherTests
 {
     [Theory]

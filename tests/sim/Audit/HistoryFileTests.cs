@@ -7,6 +7,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Audit;
 
 /// <summary>A saved history gives the same verdict as the original, and a wrong file is explained.</summary>
+[Trait("Category", "Slow")]
 public sealed class HistoryFileTests
 {
     private static readonly string Gap = File.ReadAllText(Path.Combine(Repository.Root, "docs/audit/gap.history.json"));

@@ -7,6 +7,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Audit;
 
 /// <summary>An audit of a server that runs already, and that has a history from earlier rounds.</summary>
+[Trait("Category", "Slow")]
 public sealed class RunningServerTests
 {
     [Fact]
@@ -32,7 +33,6 @@ public sealed class RunningServerTests
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task The_report_lists_an_excluded_feature()
     {
         await using var host = await VigilHost.StartForTestAsync();

@@ -6,6 +6,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Contracts;
 
 /// <summary>What clients and services may assume of gRPC: how calls end, and how they fail at each end.</summary>
+[Trait("Category", "Slow")]
 public sealed class NetworkTests
 {
     private static readonly WatchRequest Request = new() { ProgressRequest = new WatchProgressRequest() };

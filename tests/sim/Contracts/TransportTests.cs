@@ -10,6 +10,7 @@ using Call = Grpc.Core.AsyncDuplexStreamingCall<Vigil.Api.WatchRequest, Vigil.Ap
 namespace Vigil.Tests.Sim.Contracts;
 
 /// <summary>What services may assume of <see cref="ICallTransport"/> and of write options.</summary>
+[Trait("Category", "Slow")]
 public sealed class TransportTests
 {
     private static readonly WriteOptions Unflushed = new(WriteFlags.BufferHint);

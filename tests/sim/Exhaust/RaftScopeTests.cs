@@ -7,6 +7,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Exhaust;
 
 /// <summary>Exhaustive searches of small Raft scopes pass the audit of their state hash.</summary>
+[Trait("Category", "Slow")]
 public sealed class RaftScopeTests
 {
     private static readonly SmallEvent First = new(SmallKind.TimeOut, 1);

@@ -4,6 +4,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Machines;
 
 /// <summary>Each fault pattern occurs exactly when it is on, and the result says what was injected.</summary>
+[Trait("Category", "Slow")]
 public sealed class FaultPatternTests
 {
     private static readonly string[] Names = ["a", "b", "c", "d"];
@@ -32,7 +33,6 @@ public sealed class FaultPatternTests
         FaultPatterns.Downtime, Disturbances.Restart, static world => !world.Machines[0].IsAlive);
 
     [Fact]
-    [Trait("Category", "Slow")]
     public void A_machine_without_power_is_unreachable() => AssertNeeds(
         FaultPatterns.Downtime, Disturbances.PowerCut, static world => IsBlocked(world, "b", "a"));
 
@@ -41,7 +41,6 @@ public sealed class FaultPatternTests
         FaultPatterns.TestLinks, Disturbances.HalfOpen, static world => IsBlocked(world, "test", "a"));
 
     [Fact]
-    [Trait("Category", "Slow")]
     public void All_faults_end_with_the_disturbance()
     {
         var allKinds = Enum.GetValues<Disturbances>().Aggregate(static (all, kind) => all | kind);
@@ -83,7 +82,6 @@ public sealed class FaultPatternTests
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public void Restarts_by_policy_are_counted()
     {
         var result = Search(static async world =>

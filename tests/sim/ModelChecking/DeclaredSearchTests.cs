@@ -5,6 +5,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.ModelChecking;
 
 /// <summary>The public state search, on small async classes.</summary>
+[Trait("Category", "Slow")]
 public sealed class DeclaredSearchTests
 {
     [Fact]

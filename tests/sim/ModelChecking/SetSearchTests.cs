@@ -8,6 +8,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.ModelChecking;
 
 /// <summary>The search of sets agrees with the search of single states.</summary>
+[Trait("Category", "Slow")]
 public sealed class SetSearchTests
 {
     [Theory]

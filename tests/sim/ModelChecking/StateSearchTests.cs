@@ -8,6 +8,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.ModelChecking;
 
 /// <summary>The state search, on graphs whose answers are known.</summary>
+[Trait("Category", "Slow")]
 public sealed class StateSearchTests
 {
     [Fact]

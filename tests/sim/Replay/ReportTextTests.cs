@@ -11,6 +11,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Replay;
 
 /// <summary>Reports show keys as text, and keep the causes of exceptions.</summary>
+[Trait("Category", "Slow")]
 public sealed class ReportTextTests
 {
     [Fact]

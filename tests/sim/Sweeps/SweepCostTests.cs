@@ -7,6 +7,7 @@ namespace Vigil.Tests.Sim.Sweeps;
 
 /// <summary>Limits the steps and bytes of an execution. Unlike its time, they are the same everywhere.</summary>
 /// <remarks>Each limit is about 25% above the cost. Raise it only for work that finds bugs.</remarks>
+[Trait("Category", "Slow")]
 public sealed class SweepCostTests
 {
     [Theory]

@@ -6,6 +6,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Testing;
 
 /// <summary>Programs on simulated machines have disks, and can be tested for what they lose in a power cut.</summary>
+[Trait("Category", "Slow")]
 public sealed class DiskTests
 {
     private static readonly SimulationOptions Options = new() { Executions = 300 };

@@ -6,6 +6,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Testing;
 
 /// <summary>Network and machine faults look to programs as they do on real machines.</summary>
+[Trait("Category", "Slow")]
 public sealed class FaultTests
 {
     [Fact]

@@ -7,6 +7,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Testing;
 
 /// <summary>An execution that never ends fails in bounded time, and the failure names the code that hangs.</summary>
+[Trait("Category", "Slow")]
 public sealed class HangTests
 {
     private static readonly SimulationOptions Short = new() { Executions = 100, ShrinkExecutionsMax = 20 };
@@ -17,7 +18,6 @@ public sealed class HangTests
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    [Trait("Category", "Slow")]
     public void A_hanging_step_fails_with_its_seed_and_location(string kind)
     {
         var released = new ManualResetEventSlim();
@@ -45,7 +45,6 @@ public sealed class HangTests
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     [Trait("Category", "Linux")]
     public async Task An_abandoned_step_leaves_its_core_to_other_work()
     {
@@ -95,7 +94,6 @@ public sealed class HangTests
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public void An_execution_whose_steps_keep_too_much_memory_fails()
     {
         SimulationFailure? failure = null;
@@ -112,7 +110,6 @@ public sealed class HangTests
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public void A_step_that_hangs_during_shrinking_does_not_replace_the_failure()
     {
         var released = new TaskCompletionSource();

@@ -5,6 +5,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Testing;
 
 /// <summary>A report contains no secret, and keeps everything else.</summary>
+[Trait("Category", "Slow")]
 public sealed class SecretTests
 {
     private static readonly Secrets Known = new(
