@@ -64,7 +64,7 @@ internal sealed record ExecutionPlan
     public SharedSites? Sites { get; init; }
 
     /// <summary>Collects the uses that run beside another thread; null for no collecting.</summary>
-    public HashSet<SharedUse>? Covered { get; init; }
+    public SharedUseSet? Covered { get; init; }
 
     /// <summary>Called before each use at which a preemption would let another thread run.</summary>
     public Action<SharedUse>? OnPreemptible { get; init; }

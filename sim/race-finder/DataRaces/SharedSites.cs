@@ -7,13 +7,13 @@ internal sealed class SharedSites
 {
     private readonly Dictionary<string, SharedSite> _bySite = new(StringComparer.Ordinal);
     private readonly List<SharedSite> _all = [];
-    private readonly HashSet<SharedUse> _uses = [];
-    private readonly HashSet<SharedUse> _candidates = [];
+    private readonly SharedUseSet _uses = new();
+    private readonly SharedUseSet _candidates = new();
 
     /// <summary>
     /// The accesses that ran while other work was ready. A conflict may show only if a thread is preempted there.
     /// </summary>
-    public IEnumerable<SharedUse> Candidates => _candidates.Where(use => !_uses.Contains(use));
+    public IEnumerable<SharedUse> Candidates => _candidates.All.Where(use => !_uses.Contains(use));
 
     /// <summary>The places, in the order in which they were found.</summary>
     public IReadOnlyList<SharedSite> All => _all;

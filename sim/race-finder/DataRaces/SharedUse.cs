@@ -66,8 +66,10 @@ internal sealed class SharedUse(string what, string name, UseKind kind, string w
 
     private static int s_count;
 
-    private readonly int _id = Interlocked.Increment(ref s_count);
     private (IReadOnlySet<string>? Sites, bool IsIn) _lookedUp;
+
+    /// <summary>A small positive number that no other use in this process has.</summary>
+    public int Id { get; } = Interlocked.Increment(ref s_count);
 
     /// <summary>Identifies the field, or the type of the collection.</summary>
     public string What => what;
@@ -161,7 +163,7 @@ internal sealed class SharedUse(string what, string name, UseKind kind, string w
 
     /// <inheritdoc/>
     /// <remarks>The default would go through a hook, at each use.</remarks>
-    public override int GetHashCode() => _id;
+    public override int GetHashCode() => Id;
 
     /// <inheritdoc/>
     public override bool Equals(object? obj) => ReferenceEquals(this, obj);

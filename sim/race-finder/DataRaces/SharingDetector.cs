@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.RaceFinder;
@@ -71,9 +72,9 @@ internal sealed class SharingDetector(Scheduler scheduler, SharedSites sites, Ti
             _latest.Add(use.Number, latest = new Latest());
         }
 
-        var (step, mine) = (_steps.Count - 1, 0);
+        var (step, mine, mayWrite) = (_steps.Count - 1, 0, use.MayWrite);
         var held = Locks?.FindHeld() ?? 0;
-        foreach (var earlier in latest.Uses)
+        foreach (ref readonly var earlier in CollectionsMarshal.AsSpan(latest.Uses))
         {
             var isSame = ReferenceEquals(earlier.Owner, owner);
             if (earlier.Step == step && isSame && earlier.Use == use && earlier.Posted == scheduler.Posted)
@@ -82,7 +83,7 @@ internal sealed class SharingDetector(Scheduler scheduler, SharedSites sites, Ti
             }
 
             mine += earlier.Step == step ? 1 : 0;
-            if (!isSame || earlier.Step == step || !(use.MayWrite || earlier.Use.MayWrite))
+            if (!isSame || earlier.Step == step || !(mayWrite || earlier.Use.MayWrite))
             {
                 continue;
             }

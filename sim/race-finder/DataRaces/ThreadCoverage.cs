@@ -12,11 +12,11 @@ internal sealed record CoveredPlace(string Class, string Description, bool IsCov
 internal sealed record ThreadCoverage(IReadOnlyList<CoveredPlace> Places, IReadOnlyList<string> Members)
 {
     /// <summary>Describes the coverage of the uses that ran beside another thread.</summary>
-    public static ThreadCoverage Of(IReadOnlySet<SharedUse> covered)
+    public static ThreadCoverage Of(SharedUseSet covered)
     {
         var places = SharedUses.All.Where(static use => use.Owner == CodeOwner.Project && IsMeasured(use))
             .Select(use => new CoveredPlace(ClassOf(use), $"{use.Where}: {use.Name}", covered.Contains(use)));
-        var members = covered.Where(static use => use.Owner == CodeOwner.Project).Select(MemberOf).Distinct();
+        var members = covered.All.Where(static use => use.Owner == CodeOwner.Project).Select(MemberOf).Distinct();
         return new ThreadCoverage([.. places], [.. members]);
     }
 

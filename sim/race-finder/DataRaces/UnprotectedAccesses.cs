@@ -8,7 +8,7 @@ internal sealed class UnprotectedAccesses
     private const int MaxScenarios = 3;
 
     private readonly HashSet<string> _sites = new(StringComparer.Ordinal);
-    private readonly HashSet<SharedUse> _uses = [];
+    private readonly SharedUseSet _uses = new();
     private readonly Dictionary<DataRace, int> _scenarios = [];
     private DataRace? _suspect;
 
@@ -25,8 +25,10 @@ internal sealed class UnprotectedAccesses
     /// <summary>Adds two conflicting accesses of the current execution.</summary>
     public void Add(SharedUse earlier, SharedUse later)
     {
-        _uses.UnionWith([earlier, later]);
-        _sites.UnionWith([earlier.Site, later.Site]);
+        _uses.Add(earlier);
+        _uses.Add(later);
+        _sites.Add(earlier.Site);
+        _sites.Add(later.Site);
         if (!earlier.RacesWith(later))
         {
             return;

@@ -54,7 +54,7 @@ internal sealed class TestExploration(WorkerRequest request, SearchedTest test, 
         var inputs = ControlledThreads.Scenario?.Inputs.All ?? [];
         if (request is { Escalates: true, FirstUse: [] } && inputs.Count > 0)
         {
-            plan = plan with { Covered = [] };
+            plan = plan with { Covered = new SharedUseSet() };
             _pairs = new PairSearch(plan, inputs, request.Seed);
         }
 

@@ -156,9 +156,31 @@ internal sealed class SwitchPoints
         if (_scheduler.IsSequential || (_plan.HasMachines && !use.IsOwn && !use.IsCommand && !_plan.Fields))
         {
             Count(me, use);
-            return;
+        }
+        else
+        {
+            BeforeExploredUse(me, owner, use);
+        }
+    }
+
+    /// <summary>Called with the task of what may have been a database command.</summary>
+    /// <returns>The answer if it is to be a later step; otherwise null.</returns>
+    public DelayedAnswer? Delay(ControlledThread me, Task task)
+    {
+        (var command, me.Command) = (me.Command, null);
+        if (command is null || !_plan.DelaysAnswers || !task.IsCompleted || _scheduler.IsOver
+            || _scheduler.Scheduler.Choices.Next(ChoiceKind.Step, DelayedAnswer.Site, 2) == 0)
+        {
+            return null;
         }
 
+        _scheduler.Observer?.Delayed(command);
+        return DelayedAnswer.Of(task);
+    }
+
+    /// <summary>Checks a use for races, and may pause the thread. Most uses don't get this far.</summary>
+    private void BeforeExploredUse(ControlledThread me, object? owner, SharedUse use)
+    {
         var what = use.Name;
         (me.IsAtLock, me.Copy) = (use.IsLock, null);
         if (use.Member == LibraryCalls.GetEnumerator)
@@ -234,21 +256,6 @@ internal sealed class SwitchPoints
         {
             _scheduler.Footprints.Touch(owner, use.What, use.MayWrite);
         }
-    }
-
-    /// <summary>Called with the task of what may have been a database command.</summary>
-    /// <returns>The answer if it is to be a later step; otherwise null.</returns>
-    public DelayedAnswer? Delay(ControlledThread me, Task task)
-    {
-        (var command, me.Command) = (me.Command, null);
-        if (command is null || !_plan.DelaysAnswers || !task.IsCompleted || _scheduler.IsOver
-            || _scheduler.Scheduler.Choices.Next(ChoiceKind.Step, DelayedAnswer.Site, 2) == 0)
-        {
-            return null;
-        }
-
-        _scheduler.Observer?.Delayed(command);
-        return DelayedAnswer.Of(task);
     }
 
     private bool Pauses(SharedUse use) =>
