@@ -106,6 +106,7 @@ public sealed class StateSearchMutantTests
     [InlineData("watch-cursor", "ResumeFromNow", 8, "consumer 0")]
     [InlineData("raft-crash", "AckUnsynced", 19, "n2")]
     [InlineData("raft-elections+1", "VoteTwice", 3, "n2")]
+    [Trait("Category", "Slow")]
     public void A_counterexample_is_short_and_has_an_HTML_report(string scope, string bug, int steps, string lane)
     {
         var failure = Explained.FindCounterexample(scope, bug);

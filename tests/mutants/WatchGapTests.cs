@@ -53,6 +53,7 @@ public sealed class WatchGapTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Deployments))]
+    [Trait("Category", "Slow")]
     internal void The_page_shows_the_state_change_and_blames_no_write(int members, Embedding embedding)
     {
         var workload = CatchUpThenWrite(members, embedding, writes: 1);

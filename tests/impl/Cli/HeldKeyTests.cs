@@ -9,6 +9,7 @@ using Xunit;
 namespace Vigil.Tests.Impl.Cli;
 
 /// <summary>How <c>lock</c> and <c>elect</c> end when they can't acquire the key or can't release it.</summary>
+[Trait("Category", "Slow")]
 public sealed class HeldKeyTests : IDisposable
 {
     private readonly CancellationTokenSource _timeout = new(Hang.Timeout);

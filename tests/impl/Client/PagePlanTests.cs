@@ -42,6 +42,7 @@ public sealed class PagePlanTests
 
     [Theory]
     [MemberData(nameof(Cases))]
+    [Trait("Category", "Slow")]
     public void Ten_times_the_keys_cost_at_most_twelve_times_as_much(string shape, SortOrder order)
     {
         var small = Read(Enumerable.Range(0, 20_000).Select(Shapes[shape]), order, valueBytes: 0);

@@ -15,6 +15,7 @@ using Xunit;
 namespace Vigil.Tests.Impl.Client;
 
 /// <summary>The recipes as the docs show them, against a real server: Vigil, and etcd.</summary>
+[Trait("Category", "Slow")]
 public sealed class RecipeExamples
 {
     /// <summary>The server's URL.</summary>

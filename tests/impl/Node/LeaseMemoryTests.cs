@@ -9,6 +9,7 @@ using Xunit;
 namespace Vigil.Tests.Impl.Node;
 
 /// <summary>The memory that is reported for leases agrees with the real heap.</summary>
+[Trait("Category", "Slow")]
 public sealed class LeaseMemoryTests
 {
     private const int Leases = 20_000;

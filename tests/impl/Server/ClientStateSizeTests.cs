@@ -17,6 +17,7 @@ namespace Vigil.Tests.Impl.Server;
 /// <remarks>No other test runs at the same time, because the heap belongs to the whole process.</remarks>
 [Collection(nameof(ClientStateSizeTests))]
 [CollectionDefinition(nameof(ClientStateSizeTests), DisableParallelization = true)]
+[Trait("Category", "Slow")]
 public sealed class ClientStateSizeTests
 {
     private const int Limit = 8 << 20;

@@ -13,6 +13,7 @@ using Xunit;
 namespace Vigil.Tests.Impl.Storage;
 
 /// <summary>A copy that is interrupted at any disk call is complete, or is refused and can be repeated.</summary>
+[Trait("Category", "Slow")]
 public sealed class UnfinishedCopyTests
 {
     private static readonly string[] Keys = ["a", "b", "c"];

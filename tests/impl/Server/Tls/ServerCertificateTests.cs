@@ -12,6 +12,7 @@ using Xunit;
 namespace Vigil.Tests.Impl.Server.Tls;
 
 /// <summary>Which server certificates a client accepts, over real connections.</summary>
+[Trait("Category", "Slow")]
 public sealed class ServerCertificateTests : IAsyncLifetime
 {
     /// <summary>.NET marks its names for these versions as obsolete.</summary>
