@@ -106,6 +106,7 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext? c
         if (total <= account.Plan.LargeResponseBytes
             && ShareFor(total).TryReserve(total - _reservedCost, _transport) is { } added)
         {
+            account.Heap?.KeepRoom(total - _reservedCost);
             Keep(added, total);
             return true;
         }

@@ -144,6 +144,20 @@ public sealed class ResultMemoryTests : IDisposable
     }
 
     [Fact]
+    public async Task A_large_result_makes_room_in_the_heap_even_if_it_does_not_wait()
+    {
+        var (heap, value) = (new CountingHeap(), new byte[1 << 20]);
+        await using var store = new VigilStore(
+            StoreEngine.CreateInMemory(new(), RealEnvironment.Instance with { HeapBytes = 1 << 30, Heap = heap }));
+        await store.PutAsync("k/1", value);
+        var before = heap.RequestedBytes;
+
+        await store.WatchAsync(StoreWatchOptions.For(All) with { StartRevision = 1 }).FirstAsync();
+
+        Assert.InRange(heap.RequestedBytes - before, value.Length, 2 * value.Length);
+    }
+
+    [Fact]
     public async Task Hashes_and_backups_make_room_in_the_heap_while_they_read()
     {
         const int Megabytes = 8;
@@ -167,10 +181,12 @@ public sealed class ResultMemoryTests : IDisposable
     {
         public int Requests { get; private set; }
 
+        public long RequestedBytes { get; private set; }
+
         public long UsedBytes => 0;
 
         public void Collect(bool isUrgent) => throw new NotSupportedException("The heap has no garbage.");
 
-        public void KeepRoom(long bytes) => Requests++;
+        public void KeepRoom(long bytes) => (Requests, RequestedBytes) = (Requests + 1, RequestedBytes + bytes);
     }
 }
