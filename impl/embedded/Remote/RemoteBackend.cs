@@ -127,15 +127,7 @@ internal sealed class RemoteBackend(RemoteConnection connection) : IStoreBackend
             cancellationToken);
 
     public Task<LeaseRevokeResult> RevokeLeaseAsync(long leaseId, CancellationToken cancellationToken) =>
-        connection.CallAsync(
-            async token =>
-            {
-                // The response to a revocation does not have the number of keys.
-                var lease = await Client.GetLeaseAsync(leaseId, withKeys: true, token);
-                var response = await Client.RevokeLeaseAsync(leaseId, token);
-                return new LeaseRevokeResult(Revisions.Observe(response.Header), lease.Keys.Count);
-            },
-            cancellationToken);
+        connection.CallAsync(new RemoteRevocation(connection, leaseId).RunAsync, cancellationToken);
 
     public Task<LeaseInfo?> GetLeaseAsync(long leaseId, CancellationToken cancellationToken) =>
         connection.CallAsync(

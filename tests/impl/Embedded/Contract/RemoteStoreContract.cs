@@ -64,6 +64,24 @@ public abstract class RemoteStoreContract : StoreContract
         await Assert.ThrowsAsync<IOException>(() => VigilStore.ConnectAsync(_url));
     }
 
+    [Fact]
+    public async Task A_lease_can_be_revoked_even_if_its_keys_cannot_be_listed()
+    {
+        await using var client = VigilChannel.Connect([_url], new(), new() { ResponseBytesMax = 1000 });
+        await using var limited = await VigilStore.ConnectAsync(client);
+        var lease = (await Store.GrantLeaseAsync(TimeSpan.FromHours(1))).Id;
+        await Store.PutAsync("kept", "v");
+        foreach (var letter in "abc")
+        {
+            await Store.PutAsync(new PutOp(new string(letter, 1000), "v") { Lease = lease });
+        }
+
+        await Assert.ThrowsAsync<ArgumentException>(() => limited.GetLeaseAsync(lease));
+
+        Assert.Equal(3, (await limited.RevokeLeaseAsync(lease)).Deleted);
+        Assert.Equal("kept", Assert.Single((await Store.GetAsync(new RangeOp(KeyRange.All))).Kvs).Key);
+    }
+
     protected abstract Task<(IAsyncDisposable Server, string Url)> StartServerAsync();
 
     protected override async Task<VigilStore> OpenAsync()
