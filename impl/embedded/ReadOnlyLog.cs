@@ -11,7 +11,7 @@ namespace Vigil.Embedded;
 internal sealed class ReadOnlyLog(IDisk disk, IDisposable? held) : IDisposable
 {
     private static readonly StorageOptions Options =
-        new() { StateReader = MemberSnapshotReader.Create, SkipsCoveredEntries = true };
+        new() { StateReader = MemberSnapshotReader.Create, CoveredBytesMax = 0 };
 
     private readonly ValueFiles _values = new(disk, new AtomicFileWriter(disk, Options));
 

@@ -21,7 +21,7 @@ internal static class StandaloneLog
         var options = environment.Storage with
         {
             StateReader = MemberSnapshotReader.Create,
-            SkipsCoveredEntries = true,
+            CoveredBytesMax = 0,
         };
         var (storage, recovered) = await LogOpener.IdentityAsync(disk) is { } identity
             ? await LogOpener.OpenAsync(disk, identity, options)

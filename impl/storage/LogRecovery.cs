@@ -40,10 +40,10 @@ internal sealed class LogRecovery(IDisk disk, StorageIdentity identity, StorageO
             var recovery = new LogRecovery(disk, identity, options);
             return (recovery, await recovery.ReadAsync());
         }
-        catch (StorageException) when (options.SkipsCoveredEntries)
+        catch (StorageException) when (options.CoveredBytesMax < long.MaxValue)
         {
             // If the latest snapshot is unusable, an older snapshot and the skipped entries may replace it.
-            return await StartAsync(disk, identity, options with { SkipsCoveredEntries = false });
+            return await StartAsync(disk, identity, options with { CoveredBytesMax = long.MaxValue });
         }
     }
 
@@ -156,7 +156,7 @@ internal sealed class LogRecovery(IDisk disk, StorageIdentity identity, StorageO
         var sequences = names.Select(FileNames.ReadSegment).OfType<long>().Order().ToArray();
         var headers = await ReadHeadersAsync(sequences);
         _leftovers.AddRange(sequences.Where(sequence => sequence < headers[0].Sequence).Select(FileNames.Segment));
-        _tail = new LogTail(headers[0]) { Covered = options.SkipsCoveredEntries ? LatestSnapshotIn(names) : 0 };
+        _tail = new LogTail(headers[0]) { Covered = (LatestSnapshotIn(names), options.CoveredBytesMax) };
         (uint Sum, long Batch)? before = null;
         for (var i = 0; i < headers.Count; i++)
         {

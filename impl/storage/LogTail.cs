@@ -5,7 +5,13 @@ namespace Vigil.Storage;
 /// <summary>The log during recovery, as it results from replaying the segments.</summary>
 internal sealed class LogTail
 {
+    /// <summary>The memory of a recovered entry beyond its size: the object, and its place in the lists.</summary>
+    private const int EntryBytes = 128;
+
     private readonly List<Entry> _entries = [];
+
+    /// <summary>At least the memory of the entries that the snapshot covers.</summary>
+    private long _coveredBytes;
 
     public LogTail(SegmentHeader first)
     {
@@ -16,8 +22,8 @@ internal sealed class LogTail
 
     public IReadOnlyList<Entry> Entries => _entries;
 
-    /// <summary>The index up to which entries are discarded, because a snapshot covers them.</summary>
-    public long Covered { get; init; }
+    /// <summary>The index of the latest snapshot, and the memory for the entries that it covers.</summary>
+    public (long Index, long MaxBytes) Covered { get; init; }
 
     public HardState HardState { get; private set; }
 
@@ -57,18 +63,13 @@ internal sealed class LogTail
         return frame.Entry is not { } entry || Take(entry);
     }
 
+    private static long MemoryOf(Entry entry) => entry.Size + EntryBytes;
+
     private bool Take(Entry entry)
     {
         if (entry.Index > Last + 1 || entry.Index < 1)
         {
             return false;
-        }
-
-        if (entry.Index <= Covered)
-        {
-            _entries.Clear();
-            (First, PreviousTerm) = (entry.Index + 1, entry.Term);
-            return true;
         }
 
         if (entry.Index < First)
@@ -82,6 +83,29 @@ internal sealed class LogTail
 
         _entries.RemoveRange(at, _entries.Count - at);
         _entries.Add(entry);
+        if (entry.Index <= Covered.Index && (_coveredBytes += MemoryOf(entry)) > Covered.MaxBytes)
+        {
+            DropOldest();
+        }
+
         return true;
+    }
+
+    /// <summary>Keeps the newest entries that fit into half of the memory, so that this is rarely necessary.</summary>
+    private void DropOldest()
+    {
+        var dropped = _entries.Count;
+        for (_coveredBytes = 0; dropped > 0; dropped--)
+        {
+            var bytes = _coveredBytes + MemoryOf(_entries[dropped - 1]);
+            if (bytes > Covered.MaxBytes / 2)
+            {
+                (First, PreviousTerm) = (First + dropped, _entries[dropped - 1].Term);
+                _entries.RemoveRange(0, dropped);
+                return;
+            }
+
+            _coveredBytes = bytes;
+        }
     }
 }

@@ -26,8 +26,8 @@ internal sealed record StorageOptions
     /// <summary>Reads the free and the total bytes of the disk; null to leave its space unmanaged.</summary>
     public Func<(long Free, long Total)>? ReadDisk { get; init; }
 
-    /// <summary>Whether recovery omits the entries before the latest snapshot, which only followers need.</summary>
-    public bool SkipsCoveredEntries { get; init; }
+    /// <summary>The memory for recovered entries before the latest snapshot, which only followers need.</summary>
+    public long CoveredBytesMax { get; init; } = long.MaxValue;
 
     /// <summary>The sizes at which files are processed in parts.</summary>
     internal StorageScale Scale { get; init; } = StorageScale.Default;

@@ -97,6 +97,9 @@ internal sealed record MemoryPlan(long HeapBytes)
     /// <summary>The limit on the entries that a leader keeps for a follower that is behind.</summary>
     public long CatchUpBytes => HeapBytes / 8;
 
+    /// <summary>The limit on the entries before the latest snapshot that a member loads when it starts.</summary>
+    public long CoveredBytes => HeapBytes / 32;
+
     /// <summary>The size of the largest response.</summary>
     public long AnswerBytes => HeapBytes / 3;
 

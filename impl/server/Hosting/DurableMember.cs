@@ -49,6 +49,7 @@ internal sealed class DurableMember : IDisposable
 
     /// <summary>Opens the directory, or prepares it for a first start.</summary>
     /// <param name="options">The options, with a <see cref="VigilServerOptions.DataDir"/>.</param>
+    /// <param name="coveredBytesMax">See <see cref="StorageOptions.CoveredBytesMax"/>.</param>
     /// <param name="time">The clock for the time-outs of other members.</param>
     /// <param name="entropy">The source of random numbers.</param>
     /// <param name="observer">See <see cref="NodeParts.Observer"/>.</param>
@@ -61,6 +62,7 @@ internal sealed class DurableMember : IDisposable
     /// <exception cref="IOException">The disk failed or denied access.</exception>
     internal static async Task<DurableMember> OpenAsync(
         VigilServerOptions options,
+        long coveredBytesMax,
         TimeProvider time,
         IEntropy entropy,
         INodeObserver observer,
@@ -78,7 +80,7 @@ internal sealed class DurableMember : IDisposable
         try
         {
             var found = await MemberDirectory.IdentityAsync(disk);
-            var storageOptions = new StorageOptions { ReadDisk = disk.MeasureSpace };
+            var storageOptions = new StorageOptions { ReadDisk = disk.MeasureSpace, CoveredBytesMax = coveredBytesMax };
             Recovered recovered;
             IReadOnlyList<Api.Member> knownPeers = [];
             IReadOnlyList<ulong> forcedOut = [];

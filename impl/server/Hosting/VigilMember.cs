@@ -92,8 +92,8 @@ internal sealed partial class VigilMember(
         if (set.DataDir is not null)
         {
             Durable = await DurableMember.OpenAsync(
-                set, time, entropy, observer, LogRefusal, LogForged, new TlsRefusals(_logger, time).Add,
-                cancellationToken);
+                set, memory.Plan.CoveredBytes, time, entropy, observer, LogRefusal, LogForged,
+                new TlsRefusals(_logger, time).Add, cancellationToken);
             foreach (var warning in Durable.Warnings)
             {
                 _logger.LogWarning("{Warning}", warning);

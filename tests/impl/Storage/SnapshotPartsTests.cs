@@ -29,8 +29,11 @@ public sealed class SnapshotPartsTests
     }
 
     /// <summary>The damage is in the last part, so all others were read before.</summary>
-    [Fact]
-    public void A_damaged_snapshot_is_not_used()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1000)]
+    [InlineData(long.MaxValue)]
+    public void A_damaged_snapshot_is_not_used(long coveredBytesMax)
     {
         var image = Image();
         OnDisk.Run(image, async disk =>
@@ -43,7 +46,11 @@ public sealed class SnapshotPartsTests
             }
 
             var reader = new Parts();
-            var options = Small with { StateReader = length => reader = new Parts().Begin(length) };
+            var options = Small with
+            {
+                StateReader = length => reader = new Parts().Begin(length),
+                CoveredBytesMax = coveredBytesMax,
+            };
             var (store, recovered) = await LogOpener.OpenAsync(disk, OnDisk.Identity, options);
             Assert.Equal(12, recovered.Snapshot?.Index);
             Assert.Same(reader, recovered.Snapshot?.State);
@@ -51,6 +58,22 @@ public sealed class SnapshotPartsTests
             store.Dispose();
         });
     }
+
+    [Fact]
+    public void A_start_loads_only_the_newest_entries_before_a_snapshot() => OnDisk.Run(Image(), async disk =>
+    {
+        var all = await LoadAsync(long.MaxValue);
+        var limit = all.Sum(static entry => entry.Size);
+
+        var some = await LoadAsync(limit);
+
+        Assert.InRange(some.Sum(static entry => entry.Size), 1, limit - 1);
+        Assert.Equal(all.TakeLast(some.Count).Select(static one => $"{one}"), some.Select(static one => $"{one}"));
+        Assert.Empty(await LoadAsync(0));
+
+        async Task<IReadOnlyList<Entry>> LoadAsync(long bytes) =>
+            (await new LogRecovery(disk, OnDisk.Identity, Small with { CoveredBytesMax = bytes }).ReadAsync()).Entries;
+    });
 
     /// <summary>A log with entries up to 20, a short snapshot at 12 and a long one at 20.</summary>
     private static DiskImage Image()

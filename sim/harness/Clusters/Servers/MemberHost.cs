@@ -433,8 +433,12 @@ internal sealed class MemberHost : ServerHost
     {
         if (await LogOpener.IdentityAsync(disk) is not null)
         {
-            var (opened, recovered) = await LogOpener.OpenAsync(
-                disk, StorageIdentity, _plan.Storage with { StateReader = MemberSnapshotReader.Create });
+            var options = _plan.Storage with
+            {
+                StateReader = MemberSnapshotReader.Create,
+                CoveredBytesMax = _plan.Memory?.CoveredBytes ?? long.MaxValue,
+            };
+            var (opened, recovered) = await LogOpener.OpenAsync(disk, StorageIdentity, options);
             if (ForcesNewCluster)
             {
                 _plan.Snapshots.End();
