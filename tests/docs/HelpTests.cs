@@ -9,6 +9,7 @@ using Xunit;
 namespace Vigil.Tests.Docs;
 
 /// <summary>The help of both command lines: one line for each command, examples, and a short first screen.</summary>
+[Trait("Category", "Slow")]
 public sealed partial class HelpTests
 {
     /// <summary>The usual size of a terminal.</summary>

@@ -7,6 +7,7 @@ using Xunit;
 namespace Vigil.Tests.Etcd;
 
 /// <summary>The expected contents and the gap-free check.</summary>
+[Trait("Category", "Slow")]
 public sealed class ExpectationTests
 {
     private static readonly EtcdEvent[] Changes =

@@ -8,6 +8,7 @@ using Xunit;
 namespace Vigil.Tests.Mutants;
 
 /// <summary>The model checker finds the seeded bugs of the watch, and its counterexamples replay.</summary>
+[Trait("Category", "Slow")]
 public sealed class StateSearchMutantTests
 {
     private static readonly Dictionary<string, string[]> BugsByScope = new()
@@ -106,7 +107,6 @@ public sealed class StateSearchMutantTests
     [InlineData("watch-cursor", "ResumeFromNow", 8, "consumer 0")]
     [InlineData("raft-crash", "AckUnsynced", 19, "n2")]
     [InlineData("raft-elections+1", "VoteTwice", 3, "n2")]
-    [Trait("Category", "Slow")]
     public void A_counterexample_is_short_and_has_an_HTML_report(string scope, string bug, int steps, string lane)
     {
         var failure = Explained.FindCounterexample(scope, bug);

@@ -8,6 +8,7 @@ using Xunit.Abstractions;
 namespace Vigil.Tests.Mutants;
 
 /// <summary>The report of a gap in a watch names the missing revision, and shows the watcher that skipped it.</summary>
+[Trait("Category", "Slow")]
 public sealed class WatchGapTests(ITestOutputHelper output)
 {
     private const string Cause = "watcher #1 unsynced → synced, next revision 4";
@@ -41,7 +42,6 @@ public sealed class WatchGapTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Deployments))]
-    [Trait("Category", "Slow")]
     internal void A_gap_between_events_also_marks_the_delivery_that_skipped_it(int members, Embedding embedding)
     {
         var report = Run(CatchUpThenWrite(members, embedding, writes: 2), Bug, new MessageLog());
@@ -53,7 +53,6 @@ public sealed class WatchGapTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Deployments))]
-    [Trait("Category", "Slow")]
     internal void The_page_shows_the_state_change_and_blames_no_write(int members, Embedding embedding)
     {
         var workload = CatchUpThenWrite(members, embedding, writes: 1);

@@ -7,6 +7,7 @@ using Xunit;
 namespace Vigil.Tests.Impl.Cli;
 
 /// <summary>The requests before the ports open leave no trace in the server that clients reach.</summary>
+[Trait("Category", "Slow")]
 public sealed class WarmUpTests
 {
     [Fact]

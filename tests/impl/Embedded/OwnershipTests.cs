@@ -11,6 +11,7 @@ namespace Vigil.Tests.Impl.Embedded;
 /// <summary>A store whose directory is taken away stops, and touches nothing at the old path.</summary>
 /// <remarks>Windows rejects most of these changes while the store is open.</remarks>
 [Trait("Category", "Linux")]
+[Trait("Category", "Slow")]
 public sealed class OwnershipTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

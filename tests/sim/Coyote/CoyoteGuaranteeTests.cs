@@ -7,6 +7,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Coyote;
 
 /// <summary>Coyote's strategies keep their guarantees for the tasks of one process. Q-learning has none.</summary>
+[Trait("Category", "Slow")]
 public sealed class CoyoteGuaranteeTests
 {
     /// <summary>The number of values from which Coyote draws the count of priority changes or delays.</summary>

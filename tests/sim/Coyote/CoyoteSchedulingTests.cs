@@ -11,6 +11,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Coyote;
 
 /// <summary>Coyote schedules the processes of an execution, and their mistakes are reported as ever.</summary>
+[Trait("Category", "Slow")]
 public sealed class CoyoteSchedulingTests
 {
     private const int Yields = 30;
@@ -121,7 +122,6 @@ public sealed class CoyoteSchedulingTests
 
     [Theory]
     [MemberData(nameof(Strategies))]
-    [Trait("Category", "Slow")]
     public void Coyote_reports_an_operation_for_each_task_and_stream_of_a_sweep(Strategy strategy)
     {
         var setup = new Setup(SuiteCatalog.Server) { Workload = FixedWorkloads.Reconnects };
@@ -192,7 +192,6 @@ public sealed class CoyoteSchedulingTests
 
     /// <summary>Hash codes differ between processes, so the state for Q-learning must not use them.</summary>
     [Fact]
-    [Trait("Category", "Slow")]
     public void A_search_that_learns_is_the_same_in_another_process()
     {
         var here = "";
@@ -202,7 +201,6 @@ public sealed class CoyoteSchedulingTests
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public void The_command_ends_with_the_report_of_Coyote() => Assert.Matches(
         @"\nCoyote: Controlled \d+ operations: .*\nCoyote: Degree of concurrency: (.*\n){2}"
             + @"All properties passed in 3 .*\n$",

@@ -7,6 +7,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Faults;
 
 /// <summary>What a workload can say, some drawn workload does say.</summary>
+[Trait("Category", "Slow")]
 public sealed class DrawnFieldsTests
 {
     /// <summary>Exhaustive searches, measurements and the embedded suite set these fields themselves.</summary>

@@ -5,6 +5,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Faults;
 
 /// <summary>Shrinking ends in the simplest choices, which must therefore be those of a working cluster.</summary>
+[Trait("Category", "Slow")]
 public sealed class SimplestChoicesTests
 {
     /// <summary>Members that always drew the same election timeout would split their votes forever.</summary>

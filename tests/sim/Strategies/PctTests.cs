@@ -6,6 +6,7 @@ namespace Vigil.Tests.Sim.Strategies;
 /// <summary>
 /// PCT keeps its probabilistic guarantee (Burckhardt et al. 2010), and an almost correct variant doesn't.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class PctTests
 {
     private const int Executions = 4000;
