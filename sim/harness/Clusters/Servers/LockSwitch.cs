@@ -21,11 +21,12 @@ internal static class LockSwitch
     /// <param name="interruptions">Runs the other steps.</param>
     public static void Attach(WatchableStore store, object owner, SimProcess process, Interruptions interruptions)
     {
-        var parts = new HashSet<object>(ReferenceEqualityComparer.Instance);
-        Collect(owner, parts);
+        var reachable = new HashSet<object>(ReferenceEqualityComparer.Instance);
+        Collect(owner, reachable);
+        var parts = reachable.ToArray();
         store.Lock.OnReleased += () =>
         {
-            if (!parts.Any(Monitor.IsEntered))
+            if (!Array.Exists(parts, Monitor.IsEntered))
             {
                 interruptions.Interrupt(process);
             }
