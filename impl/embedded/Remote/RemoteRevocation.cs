@@ -36,7 +36,8 @@ internal sealed class RemoteRevocation(RemoteConnection connection, long leaseId
     {
         try
         {
-            return await CountAtAsync(revision - 1) - await CountAtAsync(revision);
+            // If the lease has lost its keys meanwhile, the revision belongs to another write, which can add keys.
+            return Math.Max(0, await CountAtAsync(revision - 1) - await CountAtAsync(revision));
         }
         catch (RpcException e)
         {

@@ -21,16 +21,7 @@ public abstract class RemoteStoreContract : StoreContract
     [Fact(Timeout = Hang.Milliseconds)]
     public async Task A_store_has_the_login_and_the_namespace_of_its_client()
     {
-        await using var admin = VigilChannel.Connect(_url);
-        foreach (var name in new[] { "root", "app" })
-        {
-            await admin.AddUserAsync(name, "secret");
-            await admin.AddRoleAsync(name);
-            await admin.GrantRoleAsync(name, name);
-        }
-
-        await admin.GrantPermissionAsync("app", Api.Permission.Types.Type.Readwrite, "app/k");
-        await admin.EnableAuthAsync();
+        await EnableAuthAsync("app/k");
         await using var client = VigilChannel.Connect([_url], new() { User = "app", Password = "secret" }, new());
         await using (var store = await VigilStore.ConnectAsync(client.WithNamespace("app/")))
         {
@@ -82,12 +73,43 @@ public abstract class RemoteStoreContract : StoreContract
         Assert.Equal("kept", Assert.Single((await Store.GetAsync(new RangeOp(KeyRange.All))).Kvs).Key);
     }
 
+    [Fact(Timeout = Hang.Milliseconds)]
+    public async Task A_revocation_that_cannot_count_its_keys_says_that_it_was_applied()
+    {
+        var (key, lease) = (new string('k', 2000), (await Store.GrantLeaseAsync(TimeSpan.FromHours(1))).Id);
+        await Store.PutAsync(new PutOp(key, "v") { Lease = lease });
+        await EnableAuthAsync(key);
+        await using var client = VigilChannel.Connect(
+            [_url], new() { User = "app", Password = "secret" }, new() { ResponseBytesMax = 1000 });
+        await using var store = await VigilStore.ConnectAsync(client);
+
+        var failure = await Assert.ThrowsAsync<IOException>(() => store.RevokeLeaseAsync(lease));
+
+        Assert.Matches($"^Lease {lease} was revoked .*permission denied", failure.Message);
+        Assert.Null(await store.GetLeaseAsync(lease));
+    }
+
     protected abstract Task<(IAsyncDisposable Server, string Url)> StartServerAsync();
 
     protected override async Task<VigilStore> OpenAsync()
     {
         (_server, _url) = await StartServerAsync();
         return await VigilStore.ConnectAsync(_url);
+    }
+
+    /// <summary>Enables authentication, with a user <c>app</c> who may use only one key.</summary>
+    private async Task EnableAuthAsync(string key)
+    {
+        await using var admin = VigilChannel.Connect(_url);
+        foreach (var name in new[] { "root", "app" })
+        {
+            await admin.AddUserAsync(name, "secret");
+            await admin.AddRoleAsync(name);
+            await admin.GrantRoleAsync(name, name);
+        }
+
+        await admin.GrantPermissionAsync("app", Api.Permission.Types.Type.Readwrite, key);
+        await admin.EnableAuthAsync();
     }
 
     private ValueTask StopServerAsync() => Interlocked.Exchange(ref _server, null)?.DisposeAsync() ?? default;
