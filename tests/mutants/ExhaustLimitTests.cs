@@ -10,9 +10,16 @@ public sealed class ExhaustLimitTests
 {
     private const string SmallHeap = "0x4000000";
 
-    [Theory]
-    [InlineData("exhaust --scope watch-failover --states 1000", "increase --states", ExitCodes.Held)]
-    public void The_exit_code_depends_on_the_limit(string line, string limit, int expected)
+    [Fact]
+    public void A_search_passes_at_its_limit_of_states() =>
+        Check("exhaust --scope watch-failover --states 1000", "increase --states", ExitCodes.Held);
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public void A_search_fails_if_it_runs_out_of_memory() =>
+        Check("exhaust --scope watch-writes-large", "ran out of memory", ExitCodes.Diverged);
+
+    private static void Check(string line, string limit, int expected)
     {
         var (code, output, _) = SimProcessRun.Of(line.Split(' '))
             .WithVariable("DOTNET_GCHeapHardLimit", SmallHeap).Run();
@@ -20,10 +27,4 @@ public sealed class ExhaustLimitTests
         Assert.Matches($"partial: .*{limit}", output);
         Assert.Equal(expected, code);
     }
-
-    [Theory]
-    [InlineData("exhaust --scope watch-writes-large", "ran out of memory", ExitCodes.Diverged)]
-    [Trait("Category", "Long")]
-    public void A_search_that_fills_its_heap_has_its_own_exit_code(string line, string limit, int expected) =>
-        The_exit_code_depends_on_the_limit(line, limit, expected);
 }
