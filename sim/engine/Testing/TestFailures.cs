@@ -52,8 +52,7 @@ internal static class TestFailures
         int execution,
         Func<bool>? isOver)
     {
-        var again = origin.Run(test, new ReplayChooser(found.Choices, isStrict: true));
-        if (again.Divergence is not null || again.Hash != found.Hash)
+        if (FindRepeatable(found, origin, test) is not { } repeatable)
         {
             return Describe(found, found, origin, test, execution);
         }
@@ -75,13 +74,30 @@ internal static class TestFailures
         return failure with { Notes = FailureSections.Section("recovery", $"{recovery}") };
 
         TestReport Shrink(int executions, Func<TestReport, bool> lasts) => new Shrinker<TestReport>(
-            found,
+            repeatable,
             (_, chooser) => origin.Run(test, chooser, trace: null, settles),
             report => report.Broken?.Key == found.Broken?.Key && lasts(report),
             new ShrinkLimits { MaxExecutions = executions, IsOver = isOver })
         {
             HasStableSites = found.HasStableSites,
         }.Shrink();
+    }
+
+    /// <summary>Finds an execution with the same failure that repeats exactly; null if there is none.</summary>
+    /// <remarks>One-time work, such as filling a cache, can change the steps of unmodified code.</remarks>
+    private static TestReport? FindRepeatable(TestReport found, SimulationSchedule origin, Func<SimWorld, Task> test)
+    {
+        if (Repeats(found))
+        {
+            return found;
+        }
+
+        var similar = Scheduler.Threads is null ? null : origin.Run(test, new SiteChooser(found.Choices));
+        return similar is not null && similar.Broken?.Key == found.Broken?.Key && Repeats(similar) ? similar : null;
+
+        bool Repeats(TestReport report) =>
+            origin.Run(test, new ReplayChooser(report.Choices, isStrict: true)) is { Divergence: null } again
+            && again.Hash == report.Hash;
     }
 
     /// <summary>Replays a schedule on this thread, by <see cref="ReplayRule"/>.</summary>
