@@ -15,8 +15,13 @@ internal static partial class Cases
     public static TestSettings Settings { get; } = TestSettings.OfProcess() with { Schedule = "", Seed = "" };
 
     /// <summary>Returns a property. By default, it stays in fast mode, as where machines aren't supported.</summary>
+    /// <remarks>Its failures are shrunk to the end, so that a report doesn't depend on the computer's speed.</remarks>
     public static EtcdTest Of<T>(string method, bool canUseMachines = false) =>
-        new(typeof(T), typeof(T).GetMethod(method)!, []) { CanUseMachines = canUseMachines };
+        new(typeof(T), typeof(T).GetMethod(method)!, [])
+        {
+            CanUseMachines = canUseMachines,
+            ShrinkTime = TimeSpan.FromHours(1),
+        };
 
     /// <summary>Checks that a schedule that 1effb062 has saved opens, and that its failure is found again.</summary>
     public static void AssertFoundAgain(string name, Func<SimWorld, Task> test)

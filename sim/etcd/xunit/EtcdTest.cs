@@ -57,6 +57,9 @@ internal sealed class EtcdTest
     /// <summary>False to stay in fast mode, as a test does where machines aren't supported.</summary>
     public bool CanUseMachines { get; init; }
 
+    /// <summary>The time that shrinking may take on machines.</summary>
+    public TimeSpan ShrinkTime { get; init; } = TimeSpan.FromSeconds(30);
+
     /// <summary>The number of executions; null to derive it from the pairs of calls and faults.</summary>
     private int? Executions => _attribute.Executions > 0 ? _attribute.Executions
         : _options.Faults == EtcdFaults.None ? FaultPairs.MinSamples
@@ -184,7 +187,7 @@ internal sealed class EtcdTest
             GivenExecutions = Executions,
             Strategy = _attribute.Strategy,
             Escalates = false,
-            ShrinkTime = TimeSpan.FromSeconds(30),
+            ShrinkTime = ShrinkTime,
         };
         var search = new TestSearch(options) { Settings = settings };
         var outcome = await search.RunAsync(_class.Assembly.Location, Name, Name);
