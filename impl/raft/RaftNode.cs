@@ -147,6 +147,9 @@ internal sealed class RaftNode
     /// </summary>
     public bool HasJustResetTimer => _electionElapsed == 0;
 
+    /// <summary>Whether this node is passing its leadership to another node.</summary>
+    public bool IsTransferring => _transferee != 0;
+
     private bool IsPromotable => Conf.IsVoter(Id) && _log.Pending is null;
 
     /// <summary>Advances the node's clock by one tick.</summary>

@@ -76,6 +76,7 @@ internal sealed class EtcdServers(SimWorld world, SimCluster host, StoreHistory 
             Node = plan.Node with { MaxProposals = new Replica.NodeOptions().MaxProposals },
             Limits = Limits,
             HasUsers = true,
+            Quiesces = true,
             Auth = auth,
             LeaseIds = new(),
             OnStore = history.Observe,

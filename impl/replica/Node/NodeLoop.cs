@@ -281,7 +281,11 @@ internal sealed class NodeLoop
     private void Count(int ticks)
     {
         _ticks += ticks;
-        TickRaft(ticks);
+        if (Raft.IsTransferring || _options.IsQuiescent?.Invoke() != true)
+        {
+            TickRaft(ticks);
+        }
+
         Reads.Retry(_ticks);
         Leadership.Tick(_ticks);
         AbsentAlarms.Tick(_ticks);

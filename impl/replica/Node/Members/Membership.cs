@@ -27,6 +27,18 @@ internal sealed class Membership
         }
     }
 
+    /// <summary>The number of members.</summary>
+    public int Count
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _members.Count;
+            }
+        }
+    }
+
     /// <summary>The ids of removed members, which are never reused.</summary>
     public IReadOnlyList<ulong> Removed
     {

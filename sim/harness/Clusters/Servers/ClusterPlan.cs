@@ -48,6 +48,12 @@ internal sealed record ClusterPlan(
     /// <summary>Whether the heap has no free memory that calls could borrow.</summary>
     public bool IsHeapFull { get; init; }
 
+    /// <summary>Whether an idle cluster saves its heartbeats. Only for tests of clients, and not of members.</summary>
+    public bool Quiesces { get; init; }
+
+    /// <summary>The members that can skip Raft's ticks; null for none.</summary>
+    public Quiescence? Quiescence { get; init; }
+
     /// <summary>Whether authentication may be enabled.</summary>
     public bool HasUsers { get; init; }
 

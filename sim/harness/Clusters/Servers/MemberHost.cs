@@ -336,13 +336,17 @@ internal sealed class MemberHost : ServerHost
             (share, shortage) => Note(() => $"lacks memory for {share}: {shortage}"),
             heap);
         heap?.Account = memory;
+        var options = _plan.NodeOf(Name) with
+        {
+            IsQuiescent = _plan.Quiescence is { } quiescence ? () => quiescence.Includes(this) : null,
+        };
         var assembly = new MemberAssembly(
             _plan.SeamsOf(process) with { Memory = memory },
             Identity,
             new WatchableStore(_plan.Memory?.Limit(_plan.Store) ?? _plan.Store),
             _plan.Limits,
             _plan.NewCompaction?.Invoke(Name),
-            new MemberLog(storage, recovered, new MemberConnector(_network, process, _plan), _plan.NodeOf(Name))
+            new MemberLog(storage, recovered, new MemberConnector(_network, process, _plan), options)
             {
                 KnownPeers = _hosts,
                 IsClusterNew = isClusterNew,

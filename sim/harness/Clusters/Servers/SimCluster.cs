@@ -23,7 +23,8 @@ internal sealed class SimCluster : IServers
 
     private SimCluster(Scheduler scheduler, SimNetwork network, ClusterPlan plan)
     {
-        (_scheduler, _network, Plan) = (scheduler, network, plan with { OnForged = OnForged });
+        (_scheduler, _network) = (scheduler, network);
+        Plan = plan with { OnForged = OnForged, Quiescence = plan.Quiesces ? new(network, _members) : null };
         if (scheduler.StateLog is { } log)
         {
             NodeState.Follow(log, _members);
