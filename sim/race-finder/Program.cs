@@ -19,6 +19,9 @@ internal static class Program
 
     private const string FSharpCore = "FSharp.Core";
 
+    /// <summary>The beginnings of the names of the packages that carry the calls of machines.</summary>
+    private static readonly string[] Transports = ["Vigil.", "Grpc.", "Google.Protobuf"];
+
     private static async Task<int> Main(string[] arguments)
     {
         if (arguments is ["prepare"])
@@ -141,7 +144,8 @@ internal static class Program
     private static Func<LoadedTests> Loader(WorkerRequest request, bool findsRaces)
     {
         var tellsAll = request.ExhaustiveMode != ExhaustiveMode.None;
-        HashSet<string> named = findsRaces ? [.. TestLoadContext.ProjectsOf(request.Assembly), .. request.RacesIn] : [];
+        var projects = TestLoadContext.ProjectsOf(request.Assembly);
+        HashSet<string> named = findsRaces ? [.. projects, .. request.RacesIn] : [];
         if (tellsAll)
         {
             InstrumentedCode.Add(named);
@@ -179,12 +183,17 @@ internal static class Program
 
         bool IsInstrumented(string name) => request.Omission == Omission.None && IsSearched(name);
 
-        // Machines start ASP.NET Core too often to do without its precompiled code.
         bool IsSearched(string name) =>
             named.Contains(name)
             || (request.Escalates && (name == own || !TestFrameworks.Contain(name))
                 && (name != FSharpCore || usesFSharp.Value)
-                && (!request.HasMachines || File.Exists(Path.Combine(folder, $"{name}.dll"))));
+                && (!request.HasMachines || MattersOnMachines(name)));
+
+        // On machines, packages are never preempted, and only report their loops and database commands. ASP.NET Core
+        // and the transports have neither, and run too often to do without their precompiled code.
+        bool MattersOnMachines(string name) => File.Exists(Path.Combine(folder, $"{name}.dll"))
+            && (projects.Contains(name)
+                || !Array.Exists(Transports, transport => name.StartsWith(transport, StringComparison.Ordinal)));
     }
 
     /// <summary>

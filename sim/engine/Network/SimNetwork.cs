@@ -10,7 +10,7 @@ namespace Vigil.Sim.Engine;
 /// </summary>
 internal sealed class SimNetwork
 {
-    private readonly SortedDictionary<(string From, string To), Link> _links = [];
+    private readonly Dictionary<(string From, string To), Link> _links = [];
     private readonly SortedDictionary<string, SimServer> _servers = new(StringComparer.Ordinal);
     private readonly List<Connection> _connections = [];
     private readonly Scheduler _scheduler;
@@ -145,7 +145,7 @@ internal sealed class SimNetwork
         var isChange = isPowered ? _poweredOff.Remove(machine) : _poweredOff.Add(machine);
         if (isChange)
         {
-            _links.Values.Where(link => link.To == machine).ToList().ForEach(UpdateBlocked);
+            SortedLinks().FindAll(link => link.To == machine).ForEach(UpdateBlocked);
         }
 
         return isChange;
@@ -178,9 +178,9 @@ internal sealed class SimNetwork
     public void Heal()
     {
         _blockedByFaults.Clear();
-        foreach (var (from, to) in _links.Keys.ToArray())
+        foreach (var link in SortedLinks())
         {
-            SetBlocked(from, to, isBlocked: false);
+            SetBlocked(link.From, link.To, isBlocked: false);
         }
     }
 
@@ -307,6 +307,8 @@ internal sealed class SimNetwork
 
         Choices.Note(last);
     }
+
+    private List<Link> SortedLinks() => [.. _links.Values.OrderBy(static link => (link.From, link.To))];
 
     private void UpdateBlocked(Link link)
     {

@@ -39,7 +39,10 @@ internal sealed class SharingDetector(Scheduler scheduler, SharedSites sites, Ti
     {
         if (scheduler.Now - _now > maxPause)
         {
+            // No pause lasts long enough for the earlier steps to matter.
             _latest.Clear();
+            _numbers.Clear();
+            _steps.Clear();
         }
 
         (_now, _previous) = (scheduler.Now, null);

@@ -18,6 +18,7 @@ internal sealed class MachineHost : IProgramHost, IDisposable
     private readonly SocketCalls _sockets;
     private readonly KilledThreads _threads;
     private readonly Registrations _registrations = new();
+    private readonly WorkingDirectories _directories = new();
     private readonly Dictionary<SimProcess, MachineState> _states = [];
     private readonly Dictionary<MachineState, Ambient> _suspended = [];
     private readonly Queue<SimProcess> _justKilled = [];
@@ -93,14 +94,18 @@ internal sealed class MachineHost : IProgramHost, IDisposable
     public void Enter(SimProcess? process)
     {
         var next = process is null ? null : _states.GetValueOrDefault(process);
+        if (process is null || MayUseFiles(process))
+        {
+            _directories.Enter(next);
+        }
+
         if (next == Current)
         {
             return;
         }
 
         var its = next is null ? _ofTest : _suspended[next];
-        var before = new Ambient(
-            ThreadPoolInternals.Exchange(its.Pool), SystemFiles.ChangeDirectory(its.Directory), Environment.ExitCode);
+        var before = new Ambient(ThreadPoolInternals.Exchange(its.Pool), Environment.ExitCode);
         Environment.ExitCode = its.ExitCode;
         if (Current is null)
         {
@@ -218,7 +223,7 @@ internal sealed class MachineHost : IProgramHost, IDisposable
                 state.Disk.NoteProvidedFiles();
             }
 
-            _suspended[state] = new Ambient(default, FolderOf(machine), ExitCode: 0);
+            _suspended[state] = new Ambient(default, ExitCode: 0);
             foreach (var one in World.Machines)
             {
                 _sockets.Network.AddressOf(one.Name);
@@ -333,6 +338,10 @@ internal sealed class MachineHost : IProgramHost, IDisposable
         TemporaryFiles.Delete(TemporaryFiles.Disks);
     }
 
+    /// <summary>The network, the members of a simulated etcd and their ports have no real files.</summary>
+    private bool MayUseFiles(SimProcess process) => _sockets.Network.Links is not { } links
+        || (process.Clock != links.Clock && !links.Forwarders.Contains(process.Name));
+
     private void TakeOverIfUnowned(object timer, object? queue)
     {
         var liveProcesses = _states.Where(static state => state.Key.IsAlive).Select(state => _suspended[state.Value]);
@@ -344,5 +353,5 @@ internal sealed class MachineHost : IProgramHost, IDisposable
     }
 
     /// <summary>The process-wide state that is swapped when another process runs.</summary>
-    private readonly record struct Ambient((object? Timers, object? Waits) Pool, string? Directory, int ExitCode);
+    private readonly record struct Ambient((object? Timers, object? Waits) Pool, int ExitCode);
 }

@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.RaceFinder;
@@ -11,6 +12,9 @@ namespace Vigil.Sim.RaceFinder;
 /// <param name="tell">Called with the machine and the text of each line.</param>
 internal sealed class MachineNarrator(Scheduler scheduler, Action<string, string> tell) : IStepObserver
 {
+    /// <summary>The answers of <see cref="IsOwn"/>. Each async method has a task type of its own.</summary>
+    private static readonly ConditionalWeakTable<Type, StrongBox<bool>> OwnTasks = [];
+
     /// <summary>The tasks of the user's code that have not started, in the order in which they were queued.</summary>
     private readonly List<(object Task, string Machine, MethodInfo Code)> _queued = [];
     private readonly OrderedDictionary<Task, SimProcess> _tasks = new(ReferenceEqualityComparer.Instance);
@@ -114,8 +118,11 @@ internal sealed class MachineNarrator(Scheduler scheduler, Action<string, string
     }
 
     /// <summary>Whether a task is that of an async method in the user's code.</summary>
-    public static bool IsOwn(object task) =>
-        WaitDescription.MachineOf(task) is { } method && TestLoadContext.IsOwn(method.GetType().Assembly);
+    public static bool IsOwn(object task) => OwnTasks.GetOrAdd(
+        task.GetType(),
+        static (_, task) => new(
+            WaitDescription.MachineOf(task) is { } method && TestLoadContext.IsOwn(method.GetType().Assembly)),
+        task).Value;
 
     private static string NameIfOwn(object method) => IsOwn(method) ? SourceLines.OfStateMachine(method) : "";
 }

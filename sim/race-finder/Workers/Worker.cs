@@ -231,6 +231,9 @@ internal sealed class Worker(string host)
         start.Environment.TryAdd("DOTNET_EnableWriteXorExecute", "0");
         start.Environment.TryAdd("DOTNET_gcConcurrent", "0");
 
+        // The buffers of an execution end with it. As large objects, only full collections would free them.
+        start.Environment.TryAdd("DOTNET_GCLOHThreshold", "0x200000");
+
         // By default, .NET optimizes a method after 30 calls, and so every method that an execution calls once.
         start.Environment.TryAdd("DOTNET_TC_CallCountThreshold", "0x200");
 

@@ -123,9 +123,8 @@ internal sealed class Findings(bool tracksExceptions)
     {
         if (_pooled != 0)
         {
-            var before = _pooled;
+            Watchdog.WaitUntil(() => _escape is not null || ThreadPool.CompletedWorkItemCount >= _pooled, PoolTimeout);
             _pooled = 0;
-            Watchdog.WaitUntil(() => _escape is not null || ThreadPool.CompletedWorkItemCount >= before, PoolTimeout);
         }
     }
 
