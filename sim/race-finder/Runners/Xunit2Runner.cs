@@ -26,6 +26,10 @@ internal sealed class Xunit2Runner : XunitRunner
             Sdk("TestFrameworkProxy").New(wrapped, Proxy.Of(Interface("ISourceInformationProvider")), Sink());
         _discoverer = framework.Call("GetDiscoverer", wrapped);
         _executor = framework.Call("GetExecutor", tests.GetName());
+        if (_executor.GetType() == Sdk("XunitTestFrameworkExecutor"))
+        {
+            _executor.Need("TestAssembly").Call("set_Assembly", WithCachedAttributes(wrapped));
+        }
     }
 
     /// <inheritdoc/>
@@ -66,6 +70,16 @@ internal sealed class Xunit2Runner : XunitRunner
     {
         _executor.Call("RunTests", cases, sink, Options("Execution"));
         return Task.CompletedTask;
+    }
+
+    /// <summary>Each run reads the attributes of the assembly, which takes longer than a short test.</summary>
+    private object WithCachedAttributes(object assembly)
+    {
+        Dictionary<string, object?> attributes = [];
+        return Proxy.Of(Interface("IReflectionAssemblyInfo"), (called, arguments) =>
+            called.Name == "GetCustomAttributes" && arguments is [string type]
+                ? attributes.GetValueOrDefault(type) ?? (attributes[type] = called.Invoke(assembly, arguments))
+                : called.Invoke(assembly, arguments));
     }
 
     private Type Sdk(string name) => _execution.Named($"Xunit.Sdk.{name}");

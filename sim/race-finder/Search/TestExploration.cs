@@ -19,7 +19,7 @@ internal sealed class TestExploration(WorkerRequest request, SearchedTest test, 
     /// <summary>One in this many sampled executions of declared operations runs a mutated scenario.</summary>
     private const int ExecutionsPerMutation = 3;
 
-    private static readonly TimeSpan BetweenProgress = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan BetweenProgress = TimeSpan.FromMilliseconds(500);
 
     private PairSearch? _pairs;
     private string? _untried;
