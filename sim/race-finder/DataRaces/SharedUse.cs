@@ -114,7 +114,7 @@ internal sealed class SharedUse(string what, string name, UseKind kind, string w
     public bool IsOfConcurrentCollection { get; } = LibraryObjects.IsConcurrent(what);
 
     /// <summary><see cref="Where"/> for reports, without the generated name of an F# closure.</summary>
-    public string Location => CodeName.WithoutClosure(where);
+    public string Location => field ??= CodeName.WithoutClosure(where);
 
     /// <summary>Whose code it is in.</summary>
     public CodeOwner Owner { get; init; }

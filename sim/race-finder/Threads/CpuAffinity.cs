@@ -17,26 +17,18 @@ internal sealed partial class CpuAffinity : IDisposable
 
     private readonly long _begin = TimeProvider.System.GetTimestamp();
     private readonly byte[] _allowed = new byte[MaskBytes];
-    private readonly byte[]? _pinned;
+    private readonly bool _isPinned;
 
-    /// <summary>Pins the calling thread to its current CPU until it disposes this object.</summary>
+    /// <summary>Pins the calling thread, and all new threads, to its current CPU until this is disposed.</summary>
     public CpuAffinity()
     {
         if (s_wasShort && OperatingSystem.IsLinux() && GetAffinity(thread: 0, MaskBytes, _allowed) == 0
             && GetCpu() is >= 0 and var cpu)
         {
-            _pinned = new byte[MaskBytes];
-            _pinned[cpu / 8] = (byte)(1 << (cpu % 8));
-            PinCurrentThread();
-        }
-    }
-
-    /// <summary>Moves the calling thread to the CPU of the execution.</summary>
-    public void PinCurrentThread()
-    {
-        if (_pinned is not null)
-        {
-            _ = SetAffinity(thread: 0, MaskBytes, _pinned);
+            var pinned = new byte[MaskBytes];
+            pinned[cpu / 8] = (byte)(1 << (cpu % 8));
+            Restrict(pinned);
+            _isPinned = true;
         }
     }
 
@@ -44,10 +36,17 @@ internal sealed partial class CpuAffinity : IDisposable
     public void Dispose()
     {
         s_wasShort = TimeProvider.System.GetElapsedTime(_begin) < ShortExecution;
-        if (_pinned is not null)
+        if (_isPinned)
         {
-            _ = SetAffinity(thread: 0, MaskBytes, _allowed);
+            Restrict(_allowed);
         }
+    }
+
+    /// <remarks>.NET gives each new thread the CPUs of the main thread, whose ID is that of the process.</remarks>
+    private static void Restrict(byte[] cpus)
+    {
+        _ = SetAffinity(thread: 0, MaskBytes, cpus);
+        _ = SetAffinity(Environment.ProcessId, MaskBytes, cpus);
     }
 
     [LibraryImport("libc", EntryPoint = "sched_getcpu")]

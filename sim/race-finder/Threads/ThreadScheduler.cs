@@ -27,7 +27,7 @@ internal sealed class ThreadScheduler(
     private readonly List<ControlledThread> _threads = [];
     private readonly LockWaits _blocked = new(scheduler);
     private readonly ConcurrentQueue<Action> _outside = new();
-    private readonly SemaphoreSlim _over = new(0);
+    private readonly Turn _over = new();
     private readonly ManualResetEventSlim _ended = new();
     private readonly List<string> _waiting = [];
     private List<object> _awaitedLocks = [];
@@ -79,9 +79,6 @@ internal sealed class ThreadScheduler(
     /// <summary>Lets a test wait until no other work can run.</summary>
     public IdleWaits Idle => field ??= new IdleWaits(scheduler, Pool);
 
-    /// <summary>The CPU of the execution; null before the execution runs.</summary>
-    public CpuAffinity? Affinity { get; private set; }
-
     /// <summary>Keeps preempted threads paused while timers fire.</summary>
     public LongPauses LongPauses => field ??= new LongPauses(scheduler, Clocks, plan.PausesOutlastTimers);
 
@@ -101,10 +98,9 @@ internal sealed class ThreadScheduler(
     /// <exception cref="UncontrolledException">A thread did not end with the execution.</exception>
     public bool Run()
     {
-        using var affinity = Affinity = new CpuAffinity();
+        using var affinity = new CpuAffinity();
         NewWorker().Wake();
-        SpareThreads.Prepare();
-        _over.Wait();
+        _over.Take();
         _ended.Set();
         Unwind();
         _failure?.Throw();
@@ -408,7 +404,7 @@ internal sealed class ThreadScheduler(
         me.StoppedIn = scheduler.Current?.Process;
         if (!Next(me))
         {
-            _over.Release();
+            _over.Give();
         }
         else if (scheduler.Chosen.State is not Wakeup { ControlledThread: var next })
         {
@@ -443,13 +439,14 @@ internal sealed class ThreadScheduler(
     {
         var controlled = new ControlledThread("worker");
         _threads.Add(controlled);
-        controlled.Thread = SpareThreads.Run(() => Work(controlled));
+        controlled.Thread = new Thread(() => Work(controlled)) { IsBackground = true };
+        ThreadPoolInternals.IsOfPool(controlled.Thread, true);
+        controlled.Thread.UnsafeStart();
         return controlled;
     }
 
     private void Work(ControlledThread me)
     {
-        Affinity?.PinCurrentThread();
         ControlledThread.Current = me;
         me.Park();
         try
@@ -461,7 +458,7 @@ internal sealed class ThreadScheduler(
             // Without this, the execution would wait for ever for the turn that this thread has.
             _failure ??= ExceptionDispatchInfo.Capture(fault);
             IsOver = true;
-            _over.Release();
+            _over.Give();
         }
     }
 
@@ -500,7 +497,7 @@ internal sealed class ThreadScheduler(
 
         if (!hasStep)
         {
-            _over.Release();
+            _over.Give();
         }
     }
 

@@ -156,7 +156,6 @@ internal sealed class Threads(ThreadScheduler scheduler)
             return Controller.Passes;
         }
 
-        scheduler.Affinity?.PinCurrentThread();
         ControlledThread.Current = me;
         me.Park();
         if (scheduler.IsOver)
