@@ -19,8 +19,7 @@ internal static class Program
 
     private const string FSharpCore = "FSharp.Core";
 
-    /// <summary>The beginnings of the names of the packages that carry the calls of machines.</summary>
-    private static readonly string[] Transports = ["Vigil.", "Grpc.", "Google.Protobuf"];
+    private static readonly string[] GrpcPackages = ["Google.Protobuf", "Grpc.Core.Api", "Grpc.Net.Client"];
 
     private static async Task<int> Main(string[] arguments)
     {
@@ -144,8 +143,7 @@ internal static class Program
     private static Func<LoadedTests> Loader(WorkerRequest request, bool findsRaces)
     {
         var tellsAll = request.ExhaustiveMode != ExhaustiveMode.None;
-        var projects = TestLoadContext.ProjectsOf(request.Assembly);
-        HashSet<string> named = findsRaces ? [.. projects, .. request.RacesIn] : [];
+        HashSet<string> named = findsRaces ? [.. TestLoadContext.ProjectsOf(request.Assembly), .. request.RacesIn] : [];
         if (tellsAll)
         {
             InstrumentedCode.Add(named);
@@ -189,11 +187,10 @@ internal static class Program
                 && (name != FSharpCore || usesFSharp.Value)
                 && (!request.HasMachines || MattersOnMachines(name)));
 
-        // On machines, packages are never preempted, and only report their loops and database commands. ASP.NET Core
-        // and the transports have neither, and run too often to do without their precompiled code.
-        bool MattersOnMachines(string name) => File.Exists(Path.Combine(folder, $"{name}.dll"))
-            && (projects.Contains(name)
-                || !Array.Exists(Transports, transport => name.StartsWith(transport, StringComparison.Ordinal)));
+        // On machines, packages are never preempted, and only report their spinning and their database commands.
+        // ASP.NET Core and gRPC have neither, and run too often to be slowed down.
+        bool MattersOnMachines(string name) =>
+            File.Exists(Path.Combine(folder, $"{name}.dll")) && !GrpcPackages.Contains(name);
     }
 
     /// <summary>

@@ -1,5 +1,7 @@
 extern alias Marked;
 
+using Grpc.Core;
+using Grpc.Net.Client;
 using Marked::Vigil.Simulation.Xunit;
 using Vigil.Sim.Etcd;
 using Vigil.Sim.Testing;
@@ -26,5 +28,29 @@ public sealed class SimulatedAttributeTests
         Assert.Same(etcd.World, world);
         Assert.Equal(3, members);
         Assert.True(etcd.Revision > 1);
+    }
+
+    [Simulated(Executions = 1)]
+    [Trait("Category", "Slow")]
+    public async Task A_loop_that_polls_a_channel_lets_it_connect(
+        [EtcdOptions(Members = 1, Faults = EtcdFaults.None)] SimEtcd etcd)
+    {
+        await etcd.StartClient("app", async app =>
+        {
+            using var channel = GrpcChannel.ForAddress(app.Urls[0]);
+            var connecting = channel.ConnectAsync();
+            Assert.Equal(ConnectivityState.Ready, Poll(channel));
+            await connecting;
+        }).Completion;
+
+        static ConnectivityState Poll(GrpcChannel channel)
+        {
+            while (channel.State is ConnectivityState.Idle or ConnectivityState.Connecting)
+            {
+                // The loop neither waits nor reads a field.
+            }
+
+            return channel.State;
+        }
     }
 }

@@ -60,6 +60,9 @@ internal static class ThreadSafeCalls
         var name = type switch
         {
             "System.IO.File" or "System.IO.Directory" => Name(),
+
+            // Machines don't instrument gRPC, and a loop that polls this state must still let other threads run.
+            "Grpc.Net.Client.GrpcChannel" => method == "get_State" ? Name() : null,
             "System.Threading.Monitor" or "System.Threading.Lock" =>
                 method is "Enter" or "TryEnter" or "EnterScope" ? Lock : null,
             "System.Threading.Tasks.Task" =>
