@@ -131,7 +131,7 @@ internal sealed class TestExecution
             Faults = hasEscaped ? new() : execution.World.Tally,
             Processes = execution.World.Machines.CopySoFar().Sum(static machine => 1 + machine.Restarts),
             FailedAfterWait = execution.World.LastWait,
-            Aiming = hasEscaped ? null : execution.World.Aiming,
+            Aiming = hasEscaped ? null : execution.World.Aiming?.Recorded,
             Class = execution._scheduler.Causality.Class,
         };
     }

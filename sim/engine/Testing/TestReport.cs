@@ -43,7 +43,7 @@ internal sealed record TestReport(
     public int FailedAfterWait { get; init; }
 
     /// <summary>The calls at which faults could be aimed; null if the test aims no faults.</summary>
-    public FaultAiming? Aiming { get; init; }
+    public RecordedCalls? Aiming { get; init; }
 
     /// <summary>The number of processes that the machines have run, including restarts.</summary>
     public int Processes { get; init; }

@@ -25,6 +25,9 @@ internal sealed class MachineHost : IProgramHost, IDisposable
     private Ambient _ofTest;
     private ProgramExceptions? _exceptions;
 
+    /// <summary>The result of <see cref="ReadOwner"/>. Async methods resume too often for a closure.</summary>
+    private SimProcess? _readOwner;
+
     /// <param name="scheduler">Passes the turn between threads.</param>
     /// <param name="sockets">The sockets of the execution.</param>
     /// <param name="initializers">The running class constructors, in which no thread must be killed.</param>
@@ -149,9 +152,8 @@ internal sealed class MachineHost : IProgramHost, IDisposable
             return null;
         }
 
-        SimProcess? owner = null;
-        ExecutionContext.Run(context, _ => owner = Owner.Value, null);
-        return owner == _scheduler.Scheduler.Current?.Process ? null : owner;
+        ExecutionContext.Run(context, static host => (host as MachineHost)?.ReadOwner(), this);
+        return _readOwner == _scheduler.Scheduler.Current?.Process ? null : _readOwner;
     }
 
     /// <summary>Gives the calling process a timer that static state has carried over from another process.</summary>
@@ -337,6 +339,8 @@ internal sealed class MachineHost : IProgramHost, IDisposable
 
         TemporaryFiles.Delete(TemporaryFiles.Disks);
     }
+
+    private void ReadOwner() => _readOwner = Owner.Value;
 
     /// <summary>The network, the members of a simulated etcd and their ports have no real files.</summary>
     private bool MayUseFiles(SimProcess process) => _sockets.Network.Links is not { } links

@@ -17,6 +17,7 @@ internal static class HookedMethods
     /// <summary>The assembly that has the controller.</summary>
     public const string CoreLib = "System.Private.CoreLib";
 
+    private const string Http = "System.Net.Http";
     private const string NameResolution = "System.Net.NameResolution";
     private const string Threading = "System.Threading.";
     private const string Thread = Threading + "Thread";
@@ -83,7 +84,8 @@ internal static class HookedMethods
             IgnoresAnswer = true,
         },
         new(Threading + "SpinWait", "SpinOnceCore", "SpinRound", 0),
-        new(Threading + "Tasks.TaskExceptionHolder", ".ctor", "TaskFailed", 0) { IsAtEnd = true },
+        Finalizable(Threading + "Tasks.TaskExceptionHolder"),
+        Finalizable(Threading + "TimerHolder"),
         new("System.Reflection.RuntimeMethodInfo", "Invoke", "Invoking", 0, 4) { IgnoresAnswer = true },
         new("System.Reflection.RuntimeMethodInfo", "Invoke", "Invoked", 0, HookedMethod.Result) { IsAtEnd = true },
         new(Runtime + "CompilerServices.RuntimeHelpers", "GetHashCode", "HashCode", 0),
@@ -131,8 +133,8 @@ internal static class HookedMethods
     ];
 
     /// <summary>
-    /// Methods of other assemblies that reach outside the process, draw random numbers there, or are given the
-    /// handler of HTTP requests. Each has the name of its assembly.
+    /// Methods of other assemblies that reach outside the process, draw random numbers there, are given the handler
+    /// of HTTP requests, or construct objects with finalizers. Each has the name of its assembly.
     /// </summary>
     public static IReadOnlyList<(string Assembly, HookedMethod Method)> Gates { get; } =
     [
@@ -160,15 +162,19 @@ internal static class HookedMethods
         {
             Parameters = ["Byte*", "Int32"],
         }),
-        ("System.Net.Http", new("System.Net.Http.HttpMessageInvoker", ".ctor", "HttpHandler", 1)
+        (Http, new($"{Http}.HttpMessageInvoker", ".ctor", "HttpHandler", 1)
         {
             Parameters = ["HttpMessageHandler", "Boolean"],
             ReplacesArgument = true,
         }),
-        ("System.Net.Http", new("System.Net.Http.DelegatingHandler", "set_InnerHandler", "HttpHandler", 1)
-        {
-            ReplacesArgument = true,
-        }),
+        (Http, new($"{Http}.DelegatingHandler", "set_InnerHandler", "HttpHandler", 1) { ReplacesArgument = true }),
+        (Http, Finalizable($"{Http}.HttpConnection")),
+        (Http, Finalizable($"{Http}.Http2Connection")),
+        (Http, Finalizable($"{Http}.Http2Connection+Http2Stream+Http2ReadWriteStream")),
+        (Sockets, Finalizable($"{Sockets}.Socket", ["AddressFamily", "SocketType", "ProtocolType"])),
+        (Sockets, Finalizable($"{Sockets}.Socket", ["SafeSocketHandle", "Boolean"])),
+        (Sockets, Finalizable($"{Sockets}.SocketAsyncEventArgs", ["Boolean"])),
+        (Sockets, Finalizable($"{Sockets}.NetworkStream", ["Socket", "FileAccess", "Boolean"])),
     ];
 
     /// <summary>The native functions of sockets that the controller may answer, without their common prefix.</summary>
@@ -229,6 +235,9 @@ internal static class HookedMethods
 
     private static HookedMethod RejectedOnWindows(string type, string method, string hook) =>
         new(type, method, hook) { IgnoresAnswer = true, Platform = OSPlatform.Windows };
+
+    private static HookedMethod Finalizable(string type, string[]? parameters = null) =>
+        new(type, ".ctor", "CreatedFinalizable", 0) { Parameters = parameters, IgnoresAnswer = true };
 
     private static HookedMethod NamedMutex(string method, int nameArgument, params string[] parameters) =>
         new(Threading + "Mutex", method, "MutexName", nameArgument)

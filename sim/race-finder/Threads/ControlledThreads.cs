@@ -151,7 +151,7 @@ internal sealed class ControlledThreads : IThreads
 
         OnExecution?.Invoke();
         (Test, TestBody, Arguments) = (null, null, null);
-        TaskExceptions.Forget();
+        Finalizers.SuppressAll();
         ThreadPoolInternals.Reset();
         TestOutput.Begin(isKept: OnTrace is not null);
         var plan = Plan;

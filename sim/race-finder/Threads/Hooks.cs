@@ -288,9 +288,9 @@ internal sealed class Hooks(
         throw new ExecutionOverException();
     });
 
-    public override int TaskFailed(object holder) => Do(_ =>
+    public override int CreatedFinalizable(object created) => Do(_ =>
     {
-        TaskExceptions.Add(holder, scheduler.IsOver);
+        Finalizers.Add(created, scheduler.IsOver);
         return Passes;
     });
 
@@ -356,7 +356,7 @@ internal sealed class Hooks(
         if (plan.IsInstrumented && !machines.HasRunOwnCode && scheduler.Scheduler.Current?.Process.OnWork is not null)
         {
             // A step such as the check of a lease may only call a package.
-            ControlledThread.RunInside(() => machines.HasRunOwnCode = MachineNarrator.IsOwn(task));
+            machines.HasRunOwnCode = IsOwn(task);
         }
 
         return scheduler.Observer is MachineNarrator narrator ? Do(task, narrator.Resuming) : Passes;
@@ -458,6 +458,8 @@ internal sealed class Hooks(
 
     public override int LeftClass(nint methodTable) =>
         Do(me => switches.TypeInitializers.Leave(me, methodTable));
+
+    private static bool IsOwn(object task) => Do(task, static one => MachineNarrator.IsOwn(one) ? 1 : 0) == 1;
 
     private int Move(object task, SimProcess owner) => Do(_ => _work.Enqueue(task, owner));
 

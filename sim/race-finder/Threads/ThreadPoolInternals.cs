@@ -32,6 +32,8 @@ internal static class ThreadPoolInternals
     private static readonly FieldInfo WaitThreads = Member(
         PoolType.GetField("_waitThreadsHead", BindingFlags.Instance | BindingFlags.NonPublic), "_waitThreadsHead");
 
+    private static readonly FieldInfo StartHelper = RequireField(typeof(Thread), "_startHelper");
+
     /// <summary>The queue that the new timers of controlled code join.</summary>
     public static object? CurrentTimerQueue => TimerQueues.GetValue(0);
 
@@ -111,10 +113,13 @@ internal static class ThreadPoolInternals
     public static extern void IsOfPool(Thread thread, bool value);
 
     /// <summary>The delegate that a thread will run which has not started yet.</summary>
-    public static Delegate? StartOf(Thread thread) => FieldOf(FieldOf(thread, "_startHelper"), "_start") as Delegate;
+    public static Delegate? StartOf(Thread thread) => FieldOf(StartHelper.GetValue(thread), "_start") as Delegate;
 
     /// <summary>The argument of that delegate.</summary>
-    public static object? ArgumentOf(Thread thread) => FieldOf(FieldOf(thread, "_startHelper"), "_startArg");
+    public static object? ArgumentOf(Thread thread) => FieldOf(StartHelper.GetValue(thread), "_startArg");
+
+    /// <summary>Releases both, so that the finalizer of a thread that never starts doesn't keep them alive.</summary>
+    public static void ForgetStart(Thread thread) => StartHelper.SetValue(thread, null);
 
     /// <summary>The value of a private field; null if the object is null.</summary>
     /// <exception cref="MissingFieldException">The object has no such field.</exception>

@@ -460,6 +460,9 @@ internal sealed class ThreadScheduler(
             IsOver = true;
             _over.Give();
         }
+
+        // The thread has a finalizer, and must not keep the execution alive until that has run.
+        SynchronizationContext.SetSynchronizationContext(null);
     }
 
     /// <summary>Runs steps, and parks while the next step belongs to another thread.</summary>

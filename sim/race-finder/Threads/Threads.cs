@@ -119,6 +119,7 @@ internal sealed class Threads(ThreadScheduler scheduler)
         if (ThreadPoolInternals.ArgumentOf(thread) is Task task
             && WorkNames.ActionOf(task)?.Method.DeclaringType?.DeclaringType?.FullName == "Xunit.Sdk.XunitWorkerThread")
         {
+            ThreadPoolInternals.ForgetStart(thread);
             return scheduler.Pool.Enqueue(task);
         }
 

@@ -122,8 +122,8 @@ public abstract class Controller
     /// <summary>Called before the process is ended by <c>Environment.FailFast</c>, with the message.</summary>
     public virtual int FailingFast(object? message) => Passes;
 
-    /// <summary>Called when a task fails, with the object that keeps its exceptions.</summary>
-    public virtual int TaskFailed(object holder) => Passes;
+    /// <summary>Called with a new object whose finalizer must not run after the execution.</summary>
+    public virtual int CreatedFinalizable(object created) => Passes;
 
     /// <summary>Called before a method is invoked by reflection, as frameworks invoke tests.</summary>
     public virtual int Invoking(object method, object?[]? arguments) => Passes;

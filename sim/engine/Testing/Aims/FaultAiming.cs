@@ -31,8 +31,8 @@ internal sealed class FaultAiming
     /// <summary>Whether the aimed fault has begun.</summary>
     public bool HasHit { get; private set; }
 
-    /// <summary>The calls before the first fault: how often each occurred, and a bit for each possible fault.</summary>
-    public IReadOnlyDictionary<string, (int Count, ulong Faults)> Calls => _calls;
+    /// <summary>The result of the execution, for its report.</summary>
+    public RecordedCalls Recorded => new(Faults, _calls, HasHit);
 
     /// <summary>Records a call, and returns whether the aimed fault begins there.</summary>
     /// <param name="call">A name that similar calls share, in all executions.</param>

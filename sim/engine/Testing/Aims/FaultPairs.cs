@@ -71,7 +71,7 @@ internal sealed class FaultPairs
     /// <summary>Learns from an execution.</summary>
     /// <param name="aim">Its plan.</param>
     /// <param name="aiming">Its calls; null if it aimed no faults.</param>
-    public void Add(FaultAim aim, FaultAiming? aiming)
+    public void Add(FaultAim aim, RecordedCalls? aiming)
     {
         if (aiming is null && !IsUsed)
         {
