@@ -37,6 +37,9 @@ internal sealed partial record CallMessage(
     /// <summary>The number of the handler's step, from 1; 0 at any other moment.</summary>
     public int Step { get; init; }
 
+    /// <summary>The request that the client library continues with this call; null for a separate call.</summary>
+    public IMessage? PartOf { get; init; }
+
     /// <summary>Whether a fault that begins here can hide the outcome of a write from the client.</summary>
     public bool MayLoseOutcome => Pipe is not null && !EtcdMessages.OnlyReads(Call.Method);
 
@@ -54,7 +57,8 @@ internal sealed partial record CallMessage(
     {
         var isRequest = Moment == MessageMoment.BeforeRequest;
         var isWatch = Call.Method == EtcdMessages.WatchMethod;
-        var name = EtcdMessages.Decode(Call.Method, isRequest || !isWatch, isWatch ? Frame : Request) switch
+        var content = PartOf ?? EtcdMessages.Decode(Call.Method, isRequest || !isWatch, isWatch ? Frame : Request);
+        var name = content switch
         {
             WatchRequest { CreateRequest: { } watch } => $"watch {NameOf(watch.Key, prefix)}",
             WatchResponse { Created: true } => "a new watch",
