@@ -18,6 +18,9 @@ internal sealed class ControlledFramework
 
     private static readonly TimeSpan Between = TimeSpan.FromMilliseconds(200);
 
+    /// <summary>Rewriting removes the precompiled code of an assembly. Tests run much code of these.</summary>
+    private static readonly string[] Precompiled = [HookedMethods.CoreLib, HookedMethods.Http, HookedMethods.Sockets];
+
     private ControlledFramework(string root) => Root = root;
 
     /// <summary>The platform in the name of a copy's folder.</summary>
@@ -167,10 +170,12 @@ internal sealed class ControlledFramework
                     coreLib, Path.Combine(runtime.Folder, file), Path.Combine(assemblies, file), gates[name]);
             }
 
-            var finished = precompiles
-                ? await PrecompileAsync(new NativeCompiler(runtime, scratch), coreLib, root, onStep, stop)
-                : coreLib;
-            File.Move(finished, Path.Combine(assemblies, Path.GetFileName(coreLib)), overwrite: true);
+            File.Move(coreLib, Path.Combine(assemblies, Path.GetFileName(coreLib)), overwrite: true);
+            if (precompiles)
+            {
+                await PrecompileAsync(new NativeCompiler(runtime, scratch), assemblies, root, onStep, stop);
+            }
+
             // Moved last, so that the folder is complete whenever it exists.
             Directory.Move(made, root);
         }
@@ -180,11 +185,11 @@ internal sealed class ControlledFramework
         }
     }
 
-    /// <summary>Returns the path of the precompiled CoreLib, or the given path if crossgen2 is unavailable.</summary>
-    private static async Task<string> PrecompileAsync(
-        NativeCompiler compiler, string coreLib, string root, Action<string>? onStep, CancellationToken stop)
+    /// <summary>Precompiles the assemblies in a folder, unless crossgen2 is unavailable.</summary>
+    private static async Task PrecompileAsync(
+        NativeCompiler compiler, string assemblies, string root, Action<string>? onStep, CancellationToken stop)
     {
-        onStep?.Invoke("precompiling System.Private.CoreLib");
+        onStep?.Invoke("precompiling the instrumented runtime");
         string package;
         try
         {
@@ -195,12 +200,13 @@ internal sealed class ControlledFramework
             onStep?.Invoke(
                 "crossgen2 can't be restored from NuGet, so each test will take a few seconds longer to start. "
                 + $"To try again, delete {root}. {failure.Message.Trim()}");
-            return coreLib;
+            return;
         }
 
-        var compiled = $"{coreLib}.native";
-        await compiler.CompileAsync(package, coreLib, compiled, stop);
-        return compiled;
+        foreach (var name in Precompiled)
+        {
+            await compiler.CompileAsync(package, Path.Combine(assemblies, $"{name}.dll"), stop);
+        }
     }
 
     private static void Copy(InstalledRuntime runtime, string to)

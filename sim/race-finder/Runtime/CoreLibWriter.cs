@@ -12,7 +12,7 @@ namespace Vigil.Sim.RaceFinder;
 internal sealed class CoreLibWriter
 {
     /// <summary>The version of the output. Increase it when the same hooks are written differently.</summary>
-    public const int Format = 6;
+    public const int Format = 7;
 
     private readonly ModuleDefMD _module;
     private readonly ControllerClass _controller;

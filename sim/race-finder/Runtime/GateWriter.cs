@@ -9,7 +9,7 @@ namespace Vigil.Sim.RaceFinder;
 /// </summary>
 internal static class GateWriter
 {
-    /// <summary>Writes the assembly. The runtime compiles the changed methods on use, which is rare.</summary>
+    /// <summary>Writes the assembly, without precompiled code.</summary>
     /// <param name="coreLib">The path of the System.Private.CoreLib that has the controller.</param>
     /// <param name="from">The path of the installed assembly.</param>
     /// <param name="to">The path to write to.</param>

@@ -14,10 +14,12 @@ internal static class HookedMethods
     /// <summary>The assembly and the namespace of sockets.</summary>
     public const string Sockets = "System.Net.Sockets";
 
+    /// <summary>The assembly and the namespace of the HTTP client.</summary>
+    public const string Http = "System.Net.Http";
+
     /// <summary>The assembly that has the controller.</summary>
     public const string CoreLib = "System.Private.CoreLib";
 
-    private const string Http = "System.Net.Http";
     private const string NameResolution = "System.Net.NameResolution";
     private const string Threading = "System.Threading.";
     private const string Thread = Threading + "Thread";

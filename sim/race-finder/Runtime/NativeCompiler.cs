@@ -7,7 +7,7 @@ namespace Vigil.Sim.RaceFinder;
 
 /// <summary>
 /// Compiles an assembly ahead of time with crossgen2, which the SDK gets from NuGet. Otherwise each process would
-/// have to compile System.Private.CoreLib.
+/// have to compile the rewritten parts of .NET.
 /// </summary>
 internal sealed class NativeCompiler(InstalledRuntime runtime, string scratch)
 {
@@ -15,14 +15,26 @@ internal sealed class NativeCompiler(InstalledRuntime runtime, string scratch)
     private const string Package = "microsoft.netcore.app.crossgen2.$(NETCoreSdkPortableRuntimeIdentifier)";
 
     /// <summary>Compiles an assembly with the package that <see cref="RestoreAsync"/> returned.</summary>
+    /// <param name="package">The folder of the package.</param>
+    /// <param name="file">The assembly, which is replaced. Its folder must have the whole instrumented runtime.</param>
+    /// <param name="stop">Kills the compiler.</param>
     /// <exception cref="FrameworkException">The compiler fails.</exception>
-    public async Task CompileAsync(string package, string from, string to, CancellationToken stop)
+    public async Task CompileAsync(string package, string file, CancellationToken stop)
     {
+        var folder = Path.GetDirectoryName(file) ?? "";
+        var compiled = Path.Combine(scratch, Path.GetFileName(file));
         var system = OperatingSystem.IsWindows() ? "windows" : "linux";
         var machine = RuntimeInformation.ProcessArchitecture.ToString().ToLowerInvariant();
         var tools = Path.Combine(package, "tools");
         var program = Path.Combine(tools, OperatingSystem.IsWindows() ? "crossgen2.exe" : "crossgen2");
-        string[] arguments = [from, "-o", to, "--targetos", system, "--targetarch", machine, "-O"];
+        string[] arguments =
+        [
+            file, "-o", compiled, "--targetos", system, "--targetarch", machine, "-O",
+            "-r", Path.Combine(folder, "*.dll"),
+
+            // The copy of CoreLib never changes, so its generic code, such as that of async methods, can be included.
+            "--inputbubble", "--inputbubbleref", Path.Combine(folder, $"{HookedMethods.CoreLib}.dll"),
+        ];
         if (File.Exists(program))
         {
             await RunAsync(program, arguments, stop);
@@ -31,6 +43,8 @@ internal sealed class NativeCompiler(InstalledRuntime runtime, string scratch)
         {
             await RunAsync(runtime.Host, [Path.Combine(tools, "crossgen2.dll"), .. arguments], stop);
         }
+
+        File.Move(compiled, file, overwrite: true);
     }
 
     /// <summary>
