@@ -53,6 +53,7 @@ internal static class Program
         using var later = new BlockingCollection<string>();
         EndWith(caller, request.Folder, later.Add);
         TemporaryFiles.Install(request.Folder);
+        ThreadStaticStorage.FillInlineSpace();
         Console.SetIn(TextReader.Null);
 
         // The answer is written to the same stream. Output that bypasses the console appears between its lines.

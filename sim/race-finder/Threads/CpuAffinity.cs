@@ -13,40 +13,70 @@ internal sealed partial class CpuAffinity : IDisposable
     private const int MaskBytes = 128;
 
     private static readonly TimeSpan ShortExecution = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>The CPUs that this process may use.</summary>
+    private static readonly byte[] Allowed = new byte[MaskBytes];
+
     private static bool s_wasShort;
 
     private readonly long _begin = TimeProvider.System.GetTimestamp();
-    private readonly byte[] _allowed = new byte[MaskBytes];
-    private readonly bool _isPinned;
 
     /// <summary>Pins the calling thread, and all new threads, to its current CPU until this is disposed.</summary>
     public CpuAffinity()
     {
-        if (s_wasShort && OperatingSystem.IsLinux() && GetAffinity(thread: 0, MaskBytes, _allowed) == 0
+        if (s_wasShort && OperatingSystem.IsLinux() && GetAffinity(thread: 0, MaskBytes, Allowed) == 0
             && GetCpu() is >= 0 and var cpu)
         {
-            var pinned = new byte[MaskBytes];
-            pinned[cpu / 8] = (byte)(1 << (cpu % 8));
-            Restrict(pinned);
-            _isPinned = true;
+            Restrict(cpu);
         }
+    }
+
+    /// <summary>The CPU of the current execution; null if it isn't pinned.</summary>
+    public static int? Current { get; private set; }
+
+    /// <summary>Gives the CPUs of the current execution to the calling thread, which may be older.</summary>
+    /// <param name="pinned">The CPU to which the thread is pinned; null for none.</param>
+    /// <returns>The CPU to which it is pinned now.</returns>
+    public static int? Follow(int? pinned)
+    {
+        var cpu = Current;
+        if (cpu != pinned)
+        {
+            _ = SetAffinity(thread: 0, MaskBytes, MaskOf(cpu));
+        }
+
+        return cpu;
     }
 
     /// <inheritdoc/>
     public void Dispose()
     {
         s_wasShort = TimeProvider.System.GetElapsedTime(_begin) < ShortExecution;
-        if (_isPinned)
+        if (Current is not null)
         {
-            Restrict(_allowed);
+            Restrict(cpu: null);
         }
     }
 
     /// <remarks>.NET gives each new thread the CPUs of the main thread, whose ID is that of the process.</remarks>
-    private static void Restrict(byte[] cpus)
+    private static void Restrict(int? cpu)
     {
-        _ = SetAffinity(thread: 0, MaskBytes, cpus);
-        _ = SetAffinity(Environment.ProcessId, MaskBytes, cpus);
+        Current = cpu;
+        var mask = MaskOf(cpu);
+        _ = SetAffinity(thread: 0, MaskBytes, mask);
+        _ = SetAffinity(Environment.ProcessId, MaskBytes, mask);
+    }
+
+    private static byte[] MaskOf(int? cpu)
+    {
+        if (cpu is not { } one)
+        {
+            return Allowed;
+        }
+
+        var mask = new byte[MaskBytes];
+        mask[one / 8] = (byte)(1 << (one % 8));
+        return mask;
     }
 
     [LibraryImport("libc", EntryPoint = "sched_getcpu")]

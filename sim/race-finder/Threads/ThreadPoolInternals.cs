@@ -58,9 +58,15 @@ internal static class ThreadPoolInternals
         finally
         {
             // The thread serves other machines after a crash.
-            ResetContext(null, thread);
-            Reset(thread);
+            ResetThread(thread);
         }
+    }
+
+    /// <summary>Removes the contexts, the name and the priority that work has left on the calling thread.</summary>
+    public static void ResetThread(Thread thread)
+    {
+        ResetContext(null, thread);
+        Reset(thread);
     }
 
     /// <summary>

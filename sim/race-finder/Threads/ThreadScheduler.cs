@@ -437,21 +437,21 @@ internal sealed class ThreadScheduler(
 
     private ControlledThread NewWorker()
     {
-        var controlled = new ControlledThread("worker");
+        var worker = WorkerThread.Take();
+        var controlled = new ControlledThread("worker") { Thread = worker.Thread };
         _threads.Add(controlled);
-        controlled.Thread = new Thread(() => Work(controlled)) { IsBackground = true };
-        ThreadPoolInternals.IsOfPool(controlled.Thread, true);
-        controlled.Thread.UnsafeStart();
+        worker.Start(() => Work(controlled));
         return controlled;
     }
 
-    private void Work(ControlledThread me)
+    /// <returns>False if the thread must end, because it may have been in a step at the end of the execution.</returns>
+    private bool Work(ControlledThread me)
     {
         ControlledThread.Current = me;
         me.Park();
         try
         {
-            RunSteps(me);
+            return RunSteps(me);
         }
         catch (Exception fault)
         {
@@ -459,14 +459,13 @@ internal sealed class ThreadScheduler(
             _failure ??= ExceptionDispatchInfo.Capture(fault);
             IsOver = true;
             _over.Give();
+            return false;
         }
-
-        // The thread has a finalizer, and must not keep the execution alive until that has run.
-        SynchronizationContext.SetSynchronizationContext(null);
     }
 
     /// <summary>Runs steps, and parks while the next step belongs to another thread.</summary>
-    private void RunSteps(ControlledThread me)
+    /// <returns>Whether the thread was idle when the execution ended.</returns>
+    private bool RunSteps(ControlledThread me)
     {
         // The first worker begins the execution; any other is woken after its step has been chosen.
         var hasStep = scheduler.Current is not null || Next(me);
@@ -483,7 +482,7 @@ internal sealed class ThreadScheduler(
             Run(me, scheduler.Chosen);
             if (IsOver)
             {
-                return;
+                return false;
             }
 
             hasStep = Next(me);
@@ -502,6 +501,8 @@ internal sealed class ThreadScheduler(
         {
             _over.Give();
         }
+
+        return me.IsIdle;
     }
 
     private void Run(ControlledThread me, Step step)
@@ -535,7 +536,7 @@ internal sealed class ThreadScheduler(
 
     /// <summary>
     /// Ends the threads that still wait, one after another: their waits throw, and they run their cleanup code. Idle
-    /// workers end by themselves.
+    /// workers leave by themselves.
     /// </summary>
     private void Unwind()
     {

@@ -101,7 +101,29 @@ public sealed class RepeatabilityTests
         return Task.CompletedTask;
     }
 
+    /// <summary>Executions share the real threads of the pool.</summary>
+    [Fact]
+    public async Task Each_execution_has_fresh_thread_state()
+    {
+        var result = await (await Tests.Value).SearchAsync(
+            $"{typeof(RepeatabilityTests).FullName}.{nameof(Thread_state_is_that_of_this_execution)}", Executions);
+        Assert.Null(result.Failure?.Text);
+        Assert.Equal(Executions, result.Executions);
+    }
+
+    [Fact]
+    public async Task Thread_state_is_that_of_this_execution()
+    {
+        var execution = Guid.NewGuid();
+        await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => Task.Run(() =>
+        {
+            PerThread.Use(execution);
+            Thread.Sleep(0);
+        })));
+    }
+
     [Theory]
+    [InlineData(nameof(Thread_state_is_that_of_this_execution))]
     [InlineData(nameof(A_registered_wait_completes))]
     [InlineData(nameof(A_pool_thread_can_block))]
     [InlineData(nameof(A_dictionary_of_objects_can_be_enumerated))]
@@ -111,6 +133,35 @@ public sealed class RepeatabilityTests
             $"{typeof(RepeatabilityTests).FullName}.{test}", new ScheduleOptions { Executions = Executions });
         Assert.Null(traces.Failure);
         Assert.Equal((Executions, Executions, Executions), (traces.Executions, traces.Same, traces.SameAlone));
+    }
+
+    /// <summary>The runtime stores a small primitive field in another place than other fields.</summary>
+    private static class PerThread
+    {
+        [ThreadStatic]
+        private static object? s_execution;
+
+        public static void Use(Guid execution)
+        {
+            if (s_execution is null)
+            {
+                Assert.Equal((0, false), (Primitive.Uses, Local.Execution.IsValueCreated));
+            }
+
+            Assert.Equal(execution, s_execution ??= execution);
+            (Primitive.Uses, Local.Execution.Value) = (Primitive.Uses + 1, execution);
+        }
+
+        private static class Primitive
+        {
+            [field: ThreadStatic]
+            public static int Uses { get; set; }
+        }
+
+        private static class Local
+        {
+            public static ThreadLocal<Guid> Execution { get; } = new();
+        }
     }
 
     private sealed class LockingFinalizer(StrongBox<int> gate)

@@ -4,7 +4,7 @@ namespace Vigil.Sim.RaceFinder;
 
 /// <summary>The values that the thread-static fields of one class have on one thread, in each process.</summary>
 /// <remarks>
-/// A real thread runs the steps of several processes. It ends with its execution, so no values need to be forgotten.
+/// A real thread runs the steps of several processes. All its thread-static fields are reset after each execution.
 /// </remarks>
 internal sealed class ThreadStaticFields(FieldInfo[] fields, StaticOwner first)
 {
