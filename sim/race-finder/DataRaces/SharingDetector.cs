@@ -75,36 +75,45 @@ internal sealed class SharingDetector(Scheduler scheduler, SharedSites sites, Ti
             _latest.Add(use.Number, latest = new Latest());
         }
 
-        var (step, mine, mayWrite) = (_steps.Count - 1, 0, use.MayWrite);
-        var held = Locks?.FindHeld() ?? 0;
+        var seen = new Seen(owner, use, _steps.Count - 1, scheduler.Posted, Locks?.FindHeld() ?? 0);
+        if (latest.CountInStepUnlessRepeated(seen) is not { } mine)
+        {
+            return;
+        }
+
+        // Most uses are reads of what nobody writes, or belong to places that are all known.
+        if ((use.MayWrite || latest.HasWrite)
+            && (latest.HasUnknown || !sites.Contains(use) || sites.Unprotected is not null))
+        {
+            FindConflicts(seen, latest);
+        }
+
+        if (mine < RememberedPerStep)
+        {
+            latest.Add(seen, isKnown: sites.Contains(use));
+        }
+    }
+
+    private void FindConflicts(in Seen seen, Latest latest)
+    {
+        var use = seen.Use;
         foreach (ref readonly var earlier in CollectionsMarshal.AsSpan(latest.Uses))
         {
-            var isSame = ReferenceEquals(earlier.Owner, owner);
-            if (earlier.Step == step && isSame && earlier.Use == use && earlier.Posted == scheduler.Posted)
-            {
-                return;
-            }
-
-            mine += earlier.Step == step ? 1 : 0;
-            if (!isSame || earlier.Step == step || !(mayWrite || earlier.Use.MayWrite))
+            if (!ReferenceEquals(earlier.Owner, seen.Owner) || earlier.Step == seen.Step
+                || !(use.MayWrite || earlier.Use.MayWrite))
             {
                 continue;
             }
 
-            var unprotected = (held & earlier.Held) == 0 ? sites.Unprotected : null;
+            var unprotected = (seen.Held & earlier.Held) == 0 ? sites.Unprotected : null;
             var isNew = !(sites.Contains(use) && sites.Contains(earlier.Use))
                 || unprotected?.IsInformative(earlier.Use, use) == true;
-            if (isNew && !HasLedTo(earlier, step))
+            if (isNew && !HasLedTo(earlier, seen.Step))
             {
                 sites.Add(earlier.Use);
                 sites.Add(use);
                 unprotected?.Add(earlier.Use, use);
             }
-        }
-
-        if (mine < RememberedPerStep)
-        {
-            latest.Add(new Seen(owner, use, step, scheduler.Posted, held));
         }
     }
 
@@ -128,22 +137,55 @@ internal sealed class SharingDetector(Scheduler scheduler, SharedSites sites, Ti
     /// <summary>A use in a step, with the number of steps that had been enabled before it, and its locks.</summary>
     private readonly record struct Seen(object? Owner, SharedUse Use, int Step, long Posted, uint Held);
 
+    /// <summary>The latest uses of one field, in a ring.</summary>
     private sealed class Latest
     {
         private int _added;
 
         public List<Seen> Uses { get; } = [];
 
-        public void Add(Seen seen)
+        /// <summary>Whether any use so far may have written.</summary>
+        public bool HasWrite { get; private set; }
+
+        /// <summary>Whether any use so far was at a place that the search didn't know.</summary>
+        public bool HasUnknown { get; private set; }
+
+        /// <summary>Counts the uses in the step of a new use; null if one of them equals that use.</summary>
+        public int? CountInStepUnlessRepeated(in Seen seen)
         {
-            if (Uses.Count < Remembered)
+            var uses = CollectionsMarshal.AsSpan(Uses);
+            for (var count = 0; count < uses.Length; count++)
+            {
+                ref readonly var earlier = ref uses[(_added - 1 - count) % Remembered];
+                if (earlier.Step != seen.Step)
+                {
+                    return count;
+                }
+
+                if (ReferenceEquals(earlier.Owner, seen.Owner) && earlier.Use == seen.Use
+                    && earlier.Posted == seen.Posted)
+                {
+                    return null;
+                }
+            }
+
+            return uses.Length;
+        }
+
+        public void Add(in Seen seen, bool isKnown)
+        {
+            HasWrite |= seen.Use.MayWrite;
+            HasUnknown |= !isKnown;
+            if (_added < Remembered)
             {
                 Uses.Add(seen);
             }
             else
             {
-                Uses[_added++ % Remembered] = seen;
+                Uses[_added % Remembered] = seen;
             }
+
+            _added++;
         }
     }
 }

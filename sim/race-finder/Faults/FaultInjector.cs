@@ -95,28 +95,27 @@ internal sealed class FaultInjector
         if (_sources.Count > 0 && _cancel.IsNow())
         {
             var source = _sources[_scheduler.Choices.Next(ChoiceKind.Fault, "fault.cancel.one", _sources.Count)];
-            Start(Faults.Cancel, $"cancels the test's token {_sources.IndexOf(source) + 1}", () => Cancel(source));
+            var what = $"cancels the test's token {_sources.IndexOf(source) + 1}";
+            pool.Enqueue(WorkOf(Faults.Cancel, what, () => Cancel(source)));
         }
 
         if (_disposables.Count > 0 && _dispose.IsNow())
         {
             var one = _disposables[_scheduler.Choices.Next(ChoiceKind.Fault, "fault.dispose.one", _disposables.Count)];
-            Start(Faults.Dispose, $"disposes the test's {one.GetType().Name.Split('`')[0]}", () => Dispose(one));
+            var what = $"disposes the test's {one.GetType().Name.Split('`')[0]}";
+            pool.Enqueue(WorkOf(Faults.Dispose, what, () => Dispose(one)));
         }
-
-        void Start(Faults kind, string what, Action action) => pool.Enqueue(new FaultWork(() =>
-        {
-            _done |= kind;
-            ControlledThread.RunInside(() => _onFault?.Invoke("another thread", what));
-            action();
-        }));
     }
 
     /// <summary>Called between two steps.</summary>
     public void BeforeStep(Clocks clocks)
     {
         // Faults that occurred during a step come after it in the story.
-        _untold.ForEach(one => _onFault?.Invoke(one.Whose, one.What));
+        foreach (var (whose, what) in _untold)
+        {
+            _onFault?.Invoke(whose, what);
+        }
+
         _untold.Clear();
         if (_pause.IsNow())
         {
@@ -200,6 +199,13 @@ internal sealed class FaultInjector
                 return new SocketFault(0, Late: null);
         }
     }
+
+    private FaultWork WorkOf(Faults kind, string what, Action action) => new(() =>
+    {
+        _done |= kind;
+        ControlledThread.RunInside(() => _onFault?.Invoke("another thread", what));
+        action();
+    });
 
     private static void Cancel(CancellationTokenSource source)
     {

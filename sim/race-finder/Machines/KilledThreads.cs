@@ -31,11 +31,14 @@ internal sealed class KilledThreads(ThreadScheduler scheduler)
     /// <param name="waiting">Any thread.</param>
     public void ReleaseFor(ControlledThread me, ControlledThread waiting)
     {
-        if (_killed.Count == 0 || waiting is not { Wakeup.IsDue: false, Entering: { } gate } || IsFree(gate))
+        if (_killed.Count > 0 && waiting is { Wakeup.IsDue: false, Entering: { } gate } && !IsFree(gate))
         {
-            return;
+            Release(me, gate);
         }
+    }
 
+    private void Release(ControlledThread me, object gate)
+    {
         foreach (var thread in _killed)
         {
             if (thread == me)

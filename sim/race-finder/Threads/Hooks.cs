@@ -142,7 +142,7 @@ internal sealed class Hooks(
             Using(owner: null, copy);
         }
 
-        return switches.AreAtLocks ? BeforeLock(monitor) : Passes;
+        return switches.MaySwitchAtLock(me) ? BeforeLock(monitor) : Passes;
     }
 
     /// <summary>Called by instrumented code with the task of a database command.</summary>

@@ -74,13 +74,13 @@ internal sealed class SwitchPoints
     /// <summary>The number of uses so far.</summary>
     public long Uses { get; private set; }
 
-    /// <summary>Whether <see cref="BeforeLock"/> is needed.</summary>
-    public bool AreAtLocks => _plan.Locks;
-
     private bool MayTakeTime => _plan.PausesTakeTime && _paused < MaxPaused;
 
     private bool CouldOthersRun => _scheduler.HasOthers
         || (MayTakeTime && _scheduler.Scheduler.IsDueWithin(TimeSpan.FromMilliseconds(MaxPaused - _paused)));
+
+    /// <summary>Whether <see cref="BeforeLock"/> is needed for the lock that a thread is about to enter.</summary>
+    public bool MaySwitchAtLock(ControlledThread me) => _plan.Locks && (me.IsAtLock || !_plan.IsInstrumented);
 
     /// <summary>Called before a thread enters a lock.</summary>
     public void BeforeLock(ControlledThread me, object monitor)

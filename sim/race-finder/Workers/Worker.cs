@@ -165,7 +165,7 @@ internal sealed class Worker(string host)
         var folder = Directory.CreateTempSubdirectory("vigil-sim-").FullName;
         try
         {
-            return new RunningWorker(Start(request.Assembly, folder, settings.Variables), folder, settings.Parameters);
+            return new RunningWorker(Start(request, folder, settings.Variables), folder, settings.Parameters);
         }
         catch
         {
@@ -174,9 +174,9 @@ internal sealed class Worker(string host)
         }
     }
 
-    private Process Start(string assembly, string scratch, Dictionary<string, string> variables)
+    private Process Start(WorkerRequest request, string scratch, Dictionary<string, string> variables)
     {
-        var program = typeof(Worker).Assembly.Location;
+        var (assembly, program) = (request.Assembly, typeof(Worker).Assembly.Location);
         var folder = Path.GetDirectoryName(program);
         var mine = $"{AppContext.GetData("APP_CONTEXT_DEPS_FILES")}".Split(DepsSeparator)
             .FirstOrDefault(file => Path.GetDirectoryName(file) == folder);
@@ -235,7 +235,8 @@ internal sealed class Worker(string host)
         start.Environment.TryAdd("DOTNET_GCLOHThreshold", "0x200000");
 
         // By default, .NET optimizes a method after 30 calls, and so every method that an execution calls once.
-        start.Environment.TryAdd("DOTNET_TC_CallCountThreshold", "0x200");
+        // Machines run much more code in fewer executions, which would end before that pays off.
+        start.Environment.TryAdd("DOTNET_TC_CallCountThreshold", request.HasMachines ? "0x400" : "0x200");
 
         // No change of a file is reported anyway, and a host would take milliseconds to watch its settings.
         start.Environment.TryAdd("DOTNET_hostBuilder__reloadConfigOnChange", "false");
