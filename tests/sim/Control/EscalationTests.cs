@@ -35,7 +35,8 @@ public sealed class EscalationTests
     [InlineData(
         "Check_then_act_on_a_concurrent_dictionary", @"^  > .*PAUSED before ConcurrentDictionary.Item is called")]
     [InlineData("List_written_by_two_tasks", @"^RACE +data race: a List is written in .*, by two threads at once$")]
-    [InlineData("Sleep_that_is_too_short", @"^  > .*the machine: FAULT is busy for 50 ms")]
+    [InlineData("Sleep_that_is_too_short", @"^  > .*PAUSED before BugTests._count is used")]
+    [InlineData("Timeout_that_is_too_short", @"^  > .*the machine: FAULT is busy for 50 ms")]
     [InlineData("Stack_that_hands_out_an_item_twice", @"^  > .*PAUSED before Interlocked.CompareExchange is called")]
     [InlineData(
         "Registration_disposed_under_the_lock_of_its_callback",
