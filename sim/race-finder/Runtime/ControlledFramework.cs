@@ -19,7 +19,10 @@ internal sealed class ControlledFramework
     private static readonly TimeSpan Between = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Rewriting removes the precompiled code of an assembly. Tests run much code of these.</summary>
-    private static readonly string[] Precompiled = [HookedMethods.CoreLib, HookedMethods.Http, HookedMethods.Sockets];
+    /// <remarks>On Windows, tests can't use the network.</remarks>
+    private static readonly string[] Precompiled = OperatingSystem.IsWindows()
+        ? [HookedMethods.CoreLib]
+        : [HookedMethods.CoreLib, HookedMethods.Http, HookedMethods.Sockets];
 
     private ControlledFramework(string root) => Root = root;
 
