@@ -1,6 +1,7 @@
 using Vigil.Api;
 using Vigil.Client;
 using Vigil.Sim.Etcd;
+using Vigil.Sim.RaceFinder;
 using Vigil.Sim.Testing;
 using Xunit;
 
@@ -11,13 +12,23 @@ public sealed class SearchCostTests
 {
     private const int Executions = 8;
 
-    [Theory]
+    private static readonly EtcdTest Collects = Cases.Of<Subjects>(nameof(Subjects.CollectsInLastExecution));
+
+    [Fact]
     [Trait("Category", "Slow")]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task One_collection_frees_the_ended_executions(bool onMachines) => Assert.Equal(
-        (Executions, null),
-        await Cases.Of<Subjects>(nameof(Subjects.CollectsInLastExecution)).FindAsync(onMachines, seed: 1, Executions));
+    public async Task One_collection_frees_the_ended_executions() =>
+        Assert.Equal((Executions, null), await Collects.FindAsync(onMachines: false, seed: 1, Executions));
+
+    /// <remarks>After a failure, the search would start again with fresh static fields, and pass.</remarks>
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task No_finalizer_keeps_the_ended_executions_on_machines()
+    {
+        var tests = await ControlledTests.OpenAsync(typeof(Cases).Assembly.Location, lists: false);
+        var result = await tests.SearchAsync(
+            Collects.Name, new() { GivenExecutions = Executions, Escalates = false, ShrinkTime = TimeSpan.Zero });
+        Assert.Equal((Executions, null, null), (result.Executions, result.Failure?.Message, result.Restart));
+    }
 
     [Fact]
     public void The_check_of_a_watch_is_one_call()
