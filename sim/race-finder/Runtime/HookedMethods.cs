@@ -114,6 +114,8 @@ internal static class HookedMethods
         },
         new(Environment, "SetEnvironmentVariableCore", "SetVariable", 0, 1),
         new(Runtime + "InteropServices.SafeHandle", ".ctor", "CreatedHandle", 0) { IsAtEnd = true },
+        new(Threading + "Mutex", ".ctor", "CreatingMutex") { Parameters = [], IgnoresAnswer = true },
+        new(Threading + "Mutex", ".ctor", "CreatingMutex") { Parameters = ["Boolean"], IgnoresAnswer = true },
         NamedMutex(".ctor", 2, "Boolean", "String"),
         NamedMutex(".ctor", 2, "Boolean", "String", "Boolean&"),
         NamedMutex(".ctor", 2, "Boolean", "String", "NamedWaitHandleOptions"),

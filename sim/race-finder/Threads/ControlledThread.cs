@@ -31,6 +31,9 @@ internal sealed class ControlledThread(string name)
     /// <summary>The .NET thread. Set before it has the turn.</summary>
     public Thread? Thread { get; set; }
 
+    /// <summary>The thread of the pool; null for a thread that the code under test has started.</summary>
+    public WorkerThread? Worker { get; init; }
+
     /// <summary>True while the controller's own code runs on it, whose locks are not controlled.</summary>
     public bool IsInside { get; set; } = true;
 

@@ -401,8 +401,17 @@ internal sealed class Hooks(
         return Passes;
     }
 
-    public override object? MutexName(object? name) =>
-        name is string { Length: > 0 } given && Machine is { } process ? process.NameOf(given) : name;
+    public override int CreatingMutex()
+    {
+        WorkerThread.NoteMutex();
+        return Passes;
+    }
+
+    public override object? MutexName(object? name)
+    {
+        WorkerThread.NoteMutex();
+        return name is string { Length: > 0 } given && Machine is { } process ? process.NameOf(given) : name;
+    }
 
     /// <summary>Runs the controller's code if the caller is the process of a machine.</summary>
     public void OnMachine(Action<MachineState> action)

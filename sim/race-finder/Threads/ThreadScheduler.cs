@@ -438,20 +438,19 @@ internal sealed class ThreadScheduler(
     private ControlledThread NewWorker()
     {
         var worker = WorkerThread.Take();
-        var controlled = new ControlledThread("worker") { Thread = worker.Thread };
+        var controlled = new ControlledThread("worker") { Thread = worker.Thread, Worker = worker };
         _threads.Add(controlled);
         worker.Start(() => Work(controlled));
         return controlled;
     }
 
-    /// <returns>False if the thread must end, because it may have been in a step at the end of the execution.</returns>
-    private bool Work(ControlledThread me)
+    private void Work(ControlledThread me)
     {
         ControlledThread.Current = me;
         me.Park();
         try
         {
-            return RunSteps(me);
+            RunSteps(me);
         }
         catch (Exception fault)
         {
@@ -459,13 +458,11 @@ internal sealed class ThreadScheduler(
             _failure ??= ExceptionDispatchInfo.Capture(fault);
             IsOver = true;
             _over.Give();
-            return false;
         }
     }
 
     /// <summary>Runs steps, and parks while the next step belongs to another thread.</summary>
-    /// <returns>Whether the thread was idle when the execution ended.</returns>
-    private bool RunSteps(ControlledThread me)
+    private void RunSteps(ControlledThread me)
     {
         // The first worker begins the execution; any other is woken after its step has been chosen.
         var hasStep = scheduler.Current is not null || Next(me);
@@ -482,7 +479,7 @@ internal sealed class ThreadScheduler(
             Run(me, scheduler.Chosen);
             if (IsOver)
             {
-                return false;
+                return;
             }
 
             hasStep = Next(me);
@@ -501,8 +498,6 @@ internal sealed class ThreadScheduler(
         {
             _over.Give();
         }
-
-        return me.IsIdle;
     }
 
     private void Run(ControlledThread me, Step step)
@@ -536,21 +531,23 @@ internal sealed class ThreadScheduler(
 
     /// <summary>
     /// Ends the threads that still wait, one after another: their waits throw, and they run their cleanup code. Idle
-    /// workers leave by themselves.
+    /// workers usually stay for the next execution.
     /// </summary>
     private void Unwind()
     {
         foreach (var controlled in _threads.ToList())
         {
-            var isIdle = controlled.IsIdle;
+            var stays = controlled.Worker?.Release(controlled.IsIdle) == true;
             Machines?.Enter(controlled.StoppedIn);
             controlled.Wake();
-            if (!isIdle && !controlled.WaitForEnd(UnwindTimeout))
+            if (!stays && !controlled.WaitForEnd(UnwindTimeout))
             {
                 throw new UncontrolledException(
                     $"The thread {controlled.Name} did not end with the test, "
                     + "because it catches the exception that should end it. Stop the thread before the test ends.");
             }
+
+            controlled.Worker?.AwaitMutexes();
         }
     }
 }

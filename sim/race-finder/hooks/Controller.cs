@@ -173,6 +173,9 @@ public abstract class Controller
     /// <summary>Called when a <c>SafeHandle</c> has been constructed.</summary>
     public virtual int CreatedHandle(object handle) => Passes;
 
+    /// <summary>Called before a mutex without a name is constructed.</summary>
+    public virtual int CreatingMutex() => Passes;
+
     /// <summary>Called before a named mutex is created or opened. Returns the name to use instead.</summary>
     public virtual object? MutexName(object? name) => name;
 

@@ -102,13 +102,31 @@ public sealed class RepeatabilityTests
     }
 
     /// <summary>Executions share the real threads of the pool.</summary>
-    [Fact]
-    public async Task Each_execution_has_fresh_thread_state()
+    [Theory]
+    [InlineData(nameof(Thread_state_is_that_of_this_execution))]
+    [InlineData(nameof(A_named_mutex_is_left_owned))]
+    [InlineData(nameof(A_static_mutex_is_left_owned))]
+    public async Task Each_execution_has_fresh_thread_state(string test)
     {
-        var result = await (await Tests.Value).SearchAsync(
-            $"{typeof(RepeatabilityTests).FullName}.{nameof(Thread_state_is_that_of_this_execution)}", Executions);
-        Assert.Null(result.Failure?.Text);
-        Assert.Equal(Executions, result.Executions);
+        var result = await (await Tests.Value).SearchAsync($"{typeof(RepeatabilityTests).FullName}.{test}", Executions);
+        Assert.Equal((Executions, null, null), (result.Executions, result.Failure?.Text, result.Restart));
+    }
+
+    /// <summary>A program that must have a single instance never releases its mutex.</summary>
+    [Fact]
+    public async Task A_named_mutex_is_left_owned()
+    {
+        using var single = new Mutex(initiallyOwned: true, $"vigil-test-{Environment.ProcessId}", out var isFirst);
+        Assert.True(isFirst);
+        await Task.WhenAll(Task.Run(static () => Thread.Sleep(0)), Task.Run(static () => Thread.Sleep(0)));
+    }
+
+    [Fact]
+    public async Task A_static_mutex_is_left_owned()
+    {
+        var failure = Record.Exception(static () => Assert.True(Shared.Mutex.WaitOne(0)));
+        Assert.True(failure is null or AbandonedMutexException);
+        await Task.WhenAll(Task.Run(static () => Thread.Sleep(0)), Task.Run(static () => Thread.Sleep(0)));
     }
 
     [Fact]
@@ -162,6 +180,11 @@ public sealed class RepeatabilityTests
         {
             public static ThreadLocal<Guid> Execution { get; } = new();
         }
+    }
+
+    private static class Shared
+    {
+        public static Mutex Mutex { get; } = new();
     }
 
     private sealed class LockingFinalizer(StrongBox<int> gate)
