@@ -1,5 +1,8 @@
+using System.Runtime.InteropServices;
+using Google.Protobuf;
 using Vigil.Api;
 using Vigil.Client;
+using Vigil.Sim.Engine;
 using Vigil.Sim.Etcd;
 using Vigil.Sim.RaceFinder;
 using Vigil.Sim.Testing;
@@ -31,23 +34,74 @@ public sealed class SearchCostTests
     }
 
     [Fact]
-    public void The_check_of_a_watch_is_one_call()
-    {
-        var calls = RecordCalls(Watch);
-        Assert.Contains("before count c/", calls);
-        Assert.DoesNotContain("before Status", calls);
-    }
+    public void No_fault_is_aimed_at_the_check_of_a_watch() => Assert.Equal(
+        ["before watch c/", "during a new watch", "after a new watch"],
+        RecordPairs(Watch).Select(static pair => pair.Call).Distinct()
+            .Where(static call => !call.StartsWith("in step", StringComparison.Ordinal)));
 
-    [Fact]
-    public void The_status_request_of_a_watching_program_is_a_separate_call() => Assert.Contains(
-        "before Status",
-        RecordCalls(static async app =>
+    [Theory]
+    [InlineData(1)]
+    [InlineData(15)]
+    public void Faults_are_aimed_at_calls_that_resemble_the_check(int seconds)
+    {
+        var pairs = RecordPairs(async app =>
         {
             var watching = Watch(app);
-            await Task.Delay(TimeSpan.FromSeconds(1), app.Clock);
-            await new Maintenance.MaintenanceClient(app.Invoker).StatusAsync(new StatusRequest());
+            await Task.Delay(TimeSpan.FromSeconds(seconds), app.Clock);
+            await app.Client.GetStatusAsync();
+            await new KV.KVClient(app.Invoker).RangeAsync(StoreMark.Probe(ByteString.CopyFromUtf8("c/")));
             await watching;
-        }));
+        });
+        Assert.Contains(("before Status", "a reset"), pairs);
+        Assert.Contains(("before count c/", "a reset"), pairs);
+    }
+
+    [Theory]
+    [InlineData("a reset")]
+    [InlineData("a crash")]
+    public void Only_a_write_loses_its_response_in_a_separate_pair(string fault)
+    {
+        var pairs = RecordPairs(static async app =>
+        {
+            await app.Client.GetAsync(KeySelector.Prefix("c/"), default);
+            await app.Client.PutAsync("c/", "1");
+            await Watch(app);
+        });
+        Assert.Equal(
+            ["before read c/", "before put c/", "during put c/", "before watch c/"],
+            pairs.Where(pair => pair.Fault == fault && !pair.Call.Contains("after", StringComparison.Ordinal))
+                .Select(static pair => pair.Call));
+    }
+
+    [Theory]
+    [InlineData(EtcdFaults.All, false)]
+    [InlineData(EtcdFaults.All & ~EtcdFaults.CrashAnywhere, true)]
+    public void An_unhandled_sigterm_is_aimed_only_instead_of_a_crash(EtcdFaults faults, bool isAimed) =>
+        Assert.Equal(isAimed, RecordPairs(Watch, faults).Contains(("after a new watch", "SIGTERM")));
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task A_handled_sigterm_is_aimed() => Assert.Equal(
+        (1, null),
+        await Cases.Of<Subjects>(nameof(Subjects.HandlesSigterm)).FindAsync(onMachines: true, seed: 1, executions: 1));
+
+    [Fact]
+    public void A_burst_in_one_recording_causes_no_missed_aims()
+    {
+        var pairs = new FaultPairs();
+        var misses = 0;
+        for (var execution = 0; !pairs.IsComplete; execution++)
+        {
+            var (aim, count) = (pairs.Next(), execution == 3 ? 120 : 4);
+            var isHit = aim.Call is not null && aim.Occurrence <= count;
+            Dictionary<string, (int, ulong)> calls = aim.IsSampled ? [] : new() { ["an event"] = (count, 0xFF) };
+            pairs.Add(aim, new RecordedCalls(CallFault.Names, calls, isHit));
+            misses += aim.Call is not null && !isHit ? 1 : 0;
+        }
+
+        Assert.Equal(0, misses);
+        Assert.Equal(["tried 8 of 8 pairs of a call and a fault"], pairs.Describe());
+    }
 
     private static async Task Watch(EtcdApp app)
     {
@@ -57,24 +111,48 @@ public sealed class SearchCostTests
         }
     }
 
-    /// <summary>Returns the calls of the first execution, which has no faults.</summary>
-    private static List<string> RecordCalls(Func<EtcdApp, Task> main)
+    /// <summary>Returns the pairs of the first execution, which has no faults.</summary>
+    private static List<(string Call, string Fault)> RecordPairs(
+        Func<EtcdApp, Task> main, EtcdFaults faults = EtcdFaults.All)
     {
-        List<string> calls = [];
+        List<(string, string)> pairs = [];
         var result = Simulation.Search(new SimulationOptions { Executions = 1 }, async world =>
         {
-            var etcd = await SimEtcd.StartAsync(world);
+            var etcd = await SimEtcd.StartAsync(world, new EtcdOptions { Faults = faults });
             etcd.StartClient("app", main);
             await etcd.RunAsync();
-            calls.AddRange(world.Aiming?.Recorded.Calls.Keys ?? []);
+            pairs.AddRange(PairsOf(world));
         });
         Assert.Null(result.Failure?.Message);
-        return calls;
+        return pairs;
     }
+
+    private static IEnumerable<(string Call, string Fault)> PairsOf(SimWorld world) =>
+        from call in world.Aiming!.Recorded.Calls
+        from fault in CallFault.Names.Index()
+        where (call.Value.Faults >> fault.Index & 1) == 1
+        select (call.Key, fault.Item);
 
     internal sealed class Subjects
     {
         private static readonly List<WeakReference> Worlds = [];
+
+        [EtcdProperty]
+        public async Task HandlesSigterm(SimEtcd etcd)
+        {
+            etcd.StartClient("app", static async app =>
+            {
+                using var handler = PosixSignalRegistration.Create(PosixSignal.SIGTERM, static _ => { });
+                await Watch(app);
+            });
+            await etcd.RunAsync();
+            if (etcd.World.Aiming is { IsSampled: false })
+            {
+                var pairs = PairsOf(etcd.World).ToList();
+                Assert.Contains(("after a new watch", "SIGTERM"), pairs);
+                Assert.DoesNotContain(("before Status", "a reset"), pairs);
+            }
+        }
 
         [EtcdProperty(Faults = EtcdFaults.Disconnect)]
         public async Task CollectsInLastExecution(SimEtcd etcd)

@@ -121,7 +121,8 @@ internal sealed class ResumingWatch(
     {
         if (options.RequireLeader && _failures > 0)
         {
-            await watch.Stream.Progress.ReadRevisionAsync(watch, isLinearizable: true, cancellationToken);
+            await watch.Stream.Progress.ReadRevisionAsync(
+                watch, isLinearizable: true, isCheck: false, cancellationToken);
         }
     }
 

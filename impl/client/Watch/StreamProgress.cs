@@ -59,7 +59,7 @@ internal sealed class StreamProgress(MultiplexedStream stream, WatchStreamPool s
         while (true)
         {
             await LongTimers.DelayAsync(streams.Options.WatchCheckInterval, streams.Time, closed);
-            var present = await ReadRevisionAsync(watch: null, stream.RequiresLeader, closed);
+            var present = await ReadRevisionAsync(watch: null, stream.RequiresLeader, isCheck: true, closed);
             var isOrdered = _isOrdered ?? await streams.OrdersProgressAsync(stream.Endpoint, closed);
             lock (streams.Gate)
             {
@@ -77,11 +77,12 @@ internal sealed class StreamProgress(MultiplexedStream stream, WatchStreamPool s
     /// <summary>Reads the member's revision.</summary>
     /// <param name="watch">The watch whose key to read; null for the newest watch.</param>
     /// <param name="isLinearizable">Whether the read also checks that the member is up to date.</param>
+    /// <param name="isCheck">Whether the read belongs to the periodic check, for which no consumer waits.</param>
     /// <param name="cancellationToken">Cancels the read.</param>
     /// <returns>Null if the read shows nothing about the member.</returns>
     /// <exception cref="RpcException">The member has failed.</exception>
     public async Task<ResponseHeader?> ReadRevisionAsync(
-        WatchOnStream? watch, bool isLinearizable, CancellationToken cancellationToken)
+        WatchOnStream? watch, bool isLinearizable, bool isCheck, CancellationToken cancellationToken)
     {
         ByteString key;
         lock (streams.Gate)
@@ -93,7 +94,7 @@ internal sealed class StreamProgress(MultiplexedStream stream, WatchStreamPool s
 
         try
         {
-            var present = await streams.ProbeAsync(stream.Endpoint, key, isLinearizable, cancellationToken);
+            var present = await streams.ProbeAsync(stream.Endpoint, key, isLinearizable, isCheck, cancellationToken);
             lock (streams.Gate)
             {
                 stream.MemberRevision = Math.Max(stream.MemberRevision, present?.Revision ?? 0);
@@ -158,11 +159,11 @@ internal sealed class StreamProgress(MultiplexedStream stream, WatchStreamPool s
     {
         while (TakeWaiting() is ({ Count: > 0 } requests, var isLinearizable))
         {
-            var present = await ReadRevisionAsync(requests[^1].Watch, isLinearizable, closed);
+            var present = await ReadRevisionAsync(requests[^1].Watch, isLinearizable, isCheck: false, closed);
             for (var failures = 1; present is null; failures = streams.CountFailure(failures))
             {
                 await streams.PauseAsync(failures, closed);
-                present = await ReadRevisionAsync(watch: null, isLinearizable, closed);
+                present = await ReadRevisionAsync(watch: null, isLinearizable, isCheck: false, closed);
             }
 
             lock (streams.Gate)

@@ -37,6 +37,9 @@ internal interface IProgramHost
     /// <summary>The real location of a path that a machine's program uses.</summary>
     string PathOf(SimMachine machine, string path);
 
+    /// <summary>Returns whether the process of a machine has a handler of SIGTERM.</summary>
+    bool HandlesSigterm(SimMachine machine);
+
     /// <summary>Runs the current process's handlers of SIGTERM; false if none keeps it from ending.</summary>
     Task<bool> HandleSigtermAsync();
 

@@ -109,6 +109,9 @@ public sealed class SimMachine
     /// <summary>Whether the process has received SIGTERM.</summary>
     internal bool IsStopping => _stopped is not null;
 
+    /// <summary>Whether the process has a handler of SIGTERM.</summary>
+    internal bool HandlesSigterm => _world.Host?.HandlesSigterm(this) == true;
+
     /// <summary>Its files.</summary>
     internal DiskImage Disk { get; }
 

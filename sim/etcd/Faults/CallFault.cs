@@ -15,8 +15,14 @@ internal sealed record CallFault(
     /// <summary>The faults, in the order in which the search tries them.</summary>
     public static IReadOnlyList<CallFault> All { get; } =
     [
-        new("a reset", EtcdFaults.Disconnect | EtcdFaults.LostResponse, BeforeRequest | BeforeResponse, Reset),
-        new("a crash", EtcdFaults.CrashAnywhere | EtcdFaults.Crash, Anywhere, static one => one.CrashAsync()),
+        new("a reset", EtcdFaults.Disconnect | EtcdFaults.LostResponse, BeforeRequest | BeforeResponse, Reset)
+        {
+            EndsCall = true,
+        },
+        new("a crash", EtcdFaults.CrashAnywhere | EtcdFaults.Crash, Anywhere, static one => one.CrashAsync())
+        {
+            EndsCall = true,
+        },
         new("a pause", EtcdFaults.Pause, Anywhere, static one => one.PauseAsync()),
         new(
             "a delay",
@@ -66,6 +72,9 @@ internal sealed record CallFault(
 
     private bool IsOfMember { get; init; }
 
+    /// <summary>Whether the message that the fault holds back never arrives.</summary>
+    private bool EndsCall { get; init; }
+
     private Func<ClientView, bool>? Needs { get; init; }
 
     /// <summary>Returns whether the fault can begin at a message.</summary>
@@ -87,6 +96,15 @@ internal sealed record CallFault(
             && (Moments.HasFlag(message.Moment) || (IsOfMember && isWatching))
             && Needs?.Invoke(message.Client) != false;
     }
+
+    /// <summary>Returns whether another aimed fault, or this one at another message, has the same effect.</summary>
+    /// <remarks>
+    /// A client can't tell the lost response to a read from its lost request. SIGTERM without a handler is a crash.
+    /// </remarks>
+    /// <inheritdoc cref="Fits" path="/param"/>
+    public bool IsRedundant(CallMessage message, EtcdFaults allowed) => Enabled == EtcdFaults.Stop
+        ? allowed.HasFlag(EtcdFaults.CrashAnywhere) && !message.Client.Machine.HandlesSigterm
+        : EndsCall && message.IsAnswerWithoutEffect;
 
     private static bool HasLease(ClientView client) => client.Leases.Count > 0;
 

@@ -89,7 +89,15 @@ internal sealed class CallFaults(FaultContext context, FaultAiming aiming)
             FollowHandler(message);
         }
 
-        var fitting = CallFault.All.Index().Where(fault => fault.Item.Fits(message, context.Aimable))
+        // The same faults are aimed at the messages of the watch itself.
+        if (message.IsOfWatchCheck)
+        {
+            return;
+        }
+
+        var fitting = CallFault.All.Index()
+            .Where(fault => fault.Item.Fits(message, context.Aimable))
+            .Where(fault => !fault.Item.IsRedundant(message, context.Aimable))
             .Aggregate(0UL, static (bits, fault) => bits | (1UL << fault.Index));
         if (fitting != 0)
         {

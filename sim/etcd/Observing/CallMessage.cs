@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Google.Protobuf;
 using Vigil.Api;
+using Vigil.Client;
 using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.Etcd;
@@ -37,8 +38,14 @@ internal sealed partial record CallMessage(
     /// <summary>The number of the handler's step, from 1; 0 at any other moment.</summary>
     public int Step { get; init; }
 
-    /// <summary>The request that the client library continues with this call; null for a separate call.</summary>
-    public IMessage? PartOf { get; init; }
+    /// <summary>Whether this is a message of Vigil.Client's periodic check, which the program doesn't see.</summary>
+    public bool IsOfWatchCheck =>
+        Moment != MessageMoment.InHandler && Call.Headers.Get(WatchStreamPool.CheckKey) is not null;
+
+    /// <summary>Whether the response to a read or to the creation of a watch is about to depart.</summary>
+    public bool IsAnswerWithoutEffect => Moment == MessageMoment.BeforeResponse && EtcdMessages.OnlyReads(Call.Method)
+        && EtcdMessages.Decode(Call.Method, isRequest: false, Frame)
+            is RangeResponse or WatchResponse { Created: true };
 
     /// <summary>Whether a fault that begins here can hide the outcome of a write from the client.</summary>
     public bool MayLoseOutcome => Pipe is not null && !EtcdMessages.OnlyReads(Call.Method);
@@ -57,7 +64,7 @@ internal sealed partial record CallMessage(
     {
         var isRequest = Moment == MessageMoment.BeforeRequest;
         var isWatch = Call.Method == EtcdMessages.WatchMethod;
-        var content = PartOf ?? EtcdMessages.Decode(Call.Method, isRequest || !isWatch, isWatch ? Frame : Request);
+        var content = EtcdMessages.Decode(Call.Method, isRequest || !isWatch, isWatch ? Frame : Request);
         var name = content switch
         {
             WatchRequest { CreateRequest: { } watch } => $"watch {NameOf(watch.Key, prefix)}",

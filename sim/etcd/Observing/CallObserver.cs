@@ -137,8 +137,6 @@ internal sealed class CallObserver
             Record(Situation.ReachedLaggingMember);
         }
 
-        // After its first check of a watch, Vigil.Client asks for the member's version.
-        var partOf = call.Method == EtcdMessages.StatusMethod ? client.WatchCheck : null;
         if (call.Method == EtcdMessages.WatchMethod)
         {
             client.Streams.RemoveAll(static stream => stream.IsClosed);
@@ -176,7 +174,7 @@ internal sealed class CallObserver
 
             if (request is { } sent)
             {
-                OnMessage?.Invoke(new CallMessage(client, call, moment, sent, frame) { PartOf = partOf });
+                OnMessage?.Invoke(new CallMessage(client, call, moment, sent, frame));
             }
         }
     }
@@ -211,10 +209,6 @@ internal sealed class CallObserver
             request ??= EtcdMessages.Decode(call.Method, isRequest: true, frame);
             Expectations.Use(EtcdMessages.RangesOf(request));
             Times.AddTtl((request as LeaseGrantRequest)?.TTL ?? 0);
-            client.WatchCheck =
-                request is RangeRequest { CountOnly: true, RangeEnd.IsEmpty: true } count && client.WatchedMembers.Any()
-                    ? count
-                    : null;
         };
         (byte[]? Payload, IMessage? Message) lastResponse = default;
         call.Responses.OnSent = frame => Respond(client, call, request, DecodeResponse(frame));

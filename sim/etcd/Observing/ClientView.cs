@@ -24,9 +24,6 @@ internal sealed class ClientView(SimMachine machine)
     /// <summary>The last response that a member has sent, with the method of its call.</summary>
     public (string? Method, Frame Frame) LastResponse { get; set; }
 
-    /// <summary>The last request, if it only read the revision while the client had a watch; otherwise null.</summary>
-    public Api.RangeRequest? WatchCheck { get; set; }
-
     /// <summary>The highest revision in the responses that have arrived.</summary>
     public long HighestRevision { get; set; }
 

@@ -11,8 +11,6 @@ internal static class EtcdMessages
 {
     public const string WatchMethod = "/etcdserverpb.Watch/Watch";
 
-    public const string StatusMethod = "/etcdserverpb.Maintenance/Status";
-
     /// <summary>Whether the calls of a method never change the store.</summary>
     public static bool OnlyReads(string method) => method is WatchMethod or "/etcdserverpb.KV/Range";
 

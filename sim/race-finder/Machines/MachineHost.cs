@@ -285,6 +285,10 @@ internal sealed class MachineHost : IProgramHost, IDisposable
         Files.DiskOf(machine).Mounts.Locate(Path.GetFullPath(path, FolderOf(machine)));
 
     /// <inheritdoc/>
+    public bool HandlesSigterm(SimMachine machine) =>
+        _states.GetValueOrDefault(machine.Process)?.Signals.Exists(one => one.Signal == PosixSignal.SIGTERM) == true;
+
+    /// <inheritdoc/>
     public Task<bool> HandleSigtermAsync() => Task.Run(() => Current?.Raise(PosixSignal.SIGTERM) == true);
 
     /// <inheritdoc/>

@@ -31,6 +31,9 @@ internal sealed class FaultPairs
     private const int MaxListed = 3;
 
     private readonly OrderedDictionary<(string Call, int Fault), Pair> _pairs = [];
+
+    /// <summary>The numbers of each call in the executions without faults, in ascending order.</summary>
+    private readonly Dictionary<string, List<int>> _counts = new(StringComparer.Ordinal);
     private IReadOnlyList<string> _faults = [];
     private int _executions;
     private int _recordings;
@@ -64,7 +67,7 @@ internal sealed class FaultPairs
                 Call = next.Call,
                 Fault = next.Fault,
                 Round = next.Hits,
-                Occurrence = next.Hits == 0 ? 1 : 1 + (int)(StepId.Mix(1, (ulong)_executions) % (ulong)next.Calls),
+                Occurrence = next.Hits == 0 ? 1 : DrawOccurrence(next),
             };
     }
 
@@ -87,7 +90,13 @@ internal sealed class FaultPairs
             foreach (var fault in Enumerable.Range(0, _faults.Count).Where(fault => (faults >> fault & 1) == 1))
             {
                 _pairs.TryAdd((call, fault), new Pair(call, fault));
-                _pairs[(call, fault)].See(count);
+            }
+
+            if (aiming is { HasHit: false })
+            {
+                _counts.TryAdd(call, []);
+                _counts[call].Add(count);
+                _counts[call].Sort();
             }
         }
 
@@ -109,14 +118,21 @@ internal sealed class FaultPairs
         return _pairs.Count == 0 ? [] : [untried is [] ? tried : $"{tried} (not tried: {listed}{more})"];
     }
 
+    /// <summary>Draws from the median number of calls. Most executions lack the later calls of a burst.</summary>
+    private int DrawOccurrence(Pair pair)
+    {
+        var usual = _counts.TryGetValue(pair.Call, out var counts) ? counts[counts.Count / 2] : 1;
+        return 1 + (int)(StepId.Mix(1, (ulong)_executions) % (ulong)Math.Min(usual, pair.MaxOccurrence));
+    }
+
     private sealed class Pair(string call, int fault)
     {
         public string Call => call;
 
         public int Fault => fault;
 
-        /// <summary>How often the call can be expected in an execution.</summary>
-        public int Calls { get; private set; } = 1;
+        /// <summary>The last occurrence to aim at. It decreases after each miss.</summary>
+        public int MaxOccurrence { get; private set; } = int.MaxValue;
 
         public int Hits { get; private set; }
 
@@ -124,13 +140,11 @@ internal sealed class FaultPairs
 
         public bool IsOpen => Hits < Rounds && Misses < MaxMisses;
 
-        public void See(int count) => Calls = Misses == 0 ? Math.Max(Calls, count) : Calls;
-
         public void Count(int occurrence, bool isHit)
         {
             Hits += isHit ? 1 : 0;
             Misses += isHit ? 0 : 1;
-            Calls = isHit ? Calls : Math.Max(1, occurrence / 2);
+            MaxOccurrence = isHit ? MaxOccurrence : Math.Max(1, occurrence / 2);
         }
     }
 }
