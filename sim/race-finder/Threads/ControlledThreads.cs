@@ -110,7 +110,7 @@ internal sealed class ControlledThreads : IThreads
     public static Action? OnExecution { get; set; }
 
     /// <summary>Gives the caller the real thread pool between two executions with machines.</summary>
-    public static void RemoveHooks() => Controller.Current = null;
+    public static void RemoveHooks() => Controller.Current = new IdleHooks();
 
     /// <summary>Takes control of all later executions of this process. Can't be undone.</summary>
     /// <exception cref="InvalidOperationException">The process does not run in the controlled framework.</exception>
@@ -123,6 +123,7 @@ internal sealed class ControlledThreads : IThreads
 
         if (Scheduler.Threads is null)
         {
+            Controller.Current = new IdleHooks();
             ThreadPoolInternals.KeepPoolAsItIs();
             var threads = new ControlledThreads();
             ExceptionHandling.SetUnhandledExceptionHandler(threads.Handle);
@@ -183,7 +184,7 @@ internal sealed class ControlledThreads : IThreads
             Machines?.Dispose();
 
             // The hooks go on dropping what the remains of machines queue, which must never run on the real pool.
-            Controller.Current = Machines is null ? null : Controller.Current;
+            Controller.Current = Machines is null ? new IdleHooks() : Controller.Current;
             _threads = null;
             (Waiting, Uses) = (threads.Waiting, switches.Uses);
             if (trace is not null)

@@ -124,7 +124,8 @@ internal static class ThreadPoolInternals
     /// <summary>The argument of that delegate.</summary>
     public static object? ArgumentOf(Thread thread) => FieldOf(StartHelper.GetValue(thread), "_startArg");
 
-    /// <summary>Releases both, so that the finalizer of a thread that never starts doesn't keep them alive.</summary>
+    /// <summary>Removes the delegate and the argument from a thread that will never start.</summary>
+    /// <remarks>Otherwise, the thread's finalizer would keep them alive.</remarks>
     public static void ForgetStart(Thread thread) => StartHelper.SetValue(thread, null);
 
     /// <summary>The value of a private field; null if the object is null.</summary>

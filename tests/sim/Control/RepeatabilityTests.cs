@@ -112,6 +112,14 @@ public sealed class RepeatabilityTests
         Assert.Equal((Executions, null, null), (result.Executions, result.Failure?.Text, result.Restart));
     }
 
+    [Fact]
+    public async Task A_mutex_from_test_discovery_is_released_after_each_execution()
+    {
+        var test = $"{typeof(DiscoveredMutexTests).FullName}.{nameof(DiscoveredMutexTests.The_mutex_is_left_owned)}";
+        var result = await (await Tests.Value).SearchAsync($"{test}(isFromDiscovery: True)", Executions);
+        Assert.Equal((Executions, null, null), (result.Executions, result.Failure?.Text, result.Restart));
+    }
+
     /// <summary>A program that must have a single instance never releases its mutex.</summary>
     [Fact]
     public async Task A_named_mutex_is_left_owned()
