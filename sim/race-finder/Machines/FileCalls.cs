@@ -24,7 +24,10 @@ internal sealed unsafe class FileCalls(ThreadScheduler scheduler, MachineHost ho
     {
         if (_disks.Find(disk => disk.Machine == machine) is not { } its)
         {
-            var path = Path.Combine(TemporaryFiles.Disks, $"of-{Uri.EscapeDataString(machine.Name)}");
+            // The ports of a simulated etcd write no files, so all executions can share one folder for them.
+            var path = host.World.Network.Forwarders.Contains(machine.Name)
+                ? Path.Combine(TemporaryFiles.Kept, "ports")
+                : Path.Combine(TemporaryFiles.Disks, $"of-{Uri.EscapeDataString(machine.Name)}");
             var outside = SystemFiles.ChangeDirectory(Directory.CreateDirectory(path).FullName);
 
             // As the working directory, its path has no symbolic links, like those of open files.

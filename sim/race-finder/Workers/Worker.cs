@@ -27,6 +27,9 @@ internal sealed class Worker(string host)
     /// <summary>The limit of the managed heap, unless the environment has one: 4 GiB, in hexadecimal.</summary>
     private const string MaxHeap = "100000000";
 
+    /// <summary>The allocations between two garbage collections: 48 MiB, in hexadecimal.</summary>
+    private const string YoungHeap = "3000000";
+
     /// <summary>A process that reports nothing for this long is ended. Each execution is reported.</summary>
     private static readonly TimeSpan MaxSilence = TimeSpan.FromMinutes(10);
 
@@ -234,8 +237,12 @@ internal sealed class Worker(string host)
         // The buffers of an execution end with it. As large objects, only full collections would free them.
         start.Environment.TryAdd("DOTNET_GCLOHThreshold", "0x200000");
 
-        // By default, .NET optimizes a method after 30 calls, and so every method that an execution calls once.
-        // Machines run much more code in fewer executions, which would end before that pays off.
+        // With a varying budget, the GC returns memory to the system after one collection, and takes it back later.
+        start.Environment.TryAdd("DOTNET_GCgen0size", YoungHeap);
+        start.Environment.TryAdd("DOTNET_GCGen0MaxBudget", YoungHeap);
+
+        // .NET optimizes a method after 30 calls by default, which doesn't pay for one call in each execution.
+        // Machines have more methods and fewer executions, so their threshold is higher still.
         start.Environment.TryAdd("DOTNET_TC_CallCountThreshold", request.HasMachines ? "0x400" : "0x200");
 
         // No change of a file is reported anyway, and a host would take milliseconds to watch its settings.
