@@ -34,10 +34,14 @@ public sealed class SearchCostTests
     }
 
     [Fact]
-    public void No_fault_is_aimed_at_the_check_of_a_watch() => Assert.Equal(
+    public void Faults_are_aimed_at_a_watch_instead_of_its_check() => Assert.Equal(
         ["before watch c/", "during a new watch", "after a new watch"],
         RecordPairs(Watch).Select(static pair => pair.Call).Distinct()
             .Where(static call => !call.StartsWith("in step", StringComparison.Ordinal)));
+
+    [Fact]
+    public void Faults_are_aimed_at_the_check_of_a_watch_without_messages() => Assert.Contains(
+        ("before count c/", "a partitioned member"), RecordPairs(Watch, headStart: TimeSpan.FromSeconds(1)));
 
     [Theory]
     [InlineData(1)]
@@ -113,13 +117,14 @@ public sealed class SearchCostTests
 
     /// <summary>Returns the pairs of the first execution, which has no faults.</summary>
     private static List<(string Call, string Fault)> RecordPairs(
-        Func<EtcdApp, Task> main, EtcdFaults faults = EtcdFaults.All)
+        Func<EtcdApp, Task> main, EtcdFaults faults = EtcdFaults.All, TimeSpan headStart = default)
     {
         List<(string, string)> pairs = [];
         var result = Simulation.Search(new SimulationOptions { Executions = 1 }, async world =>
         {
             var etcd = await SimEtcd.StartAsync(world, new EtcdOptions { Faults = faults });
             etcd.StartClient("app", main);
+            await (headStart == TimeSpan.Zero ? Task.CompletedTask : world.Delay(headStart));
             await etcd.RunAsync();
             pairs.AddRange(PairsOf(world));
         });

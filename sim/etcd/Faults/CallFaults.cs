@@ -19,6 +19,9 @@ internal sealed class CallFaults(FaultContext context, FaultAiming aiming)
     private static readonly TimeSpan MaxHandlerWait = TimeSpan.FromSeconds(2);
 
     private readonly List<Task> _running = [];
+
+    /// <summary>The clients with faults at a message of a watch. They need none at its periodic checks.</summary>
+    private readonly HashSet<ClientView> _aimedWatches = [];
     private List<CallFault> _faults = [.. CallFault.All.Where(static fault => fault.Combines)];
     private int _messagesPerFault;
     private int _firstStep;
@@ -89,8 +92,11 @@ internal sealed class CallFaults(FaultContext context, FaultAiming aiming)
             FollowHandler(message);
         }
 
-        // The same faults are aimed at the messages of the watch itself.
-        if (message.IsOfWatchCheck)
+        if (message.Call.Method == EtcdMessages.WatchMethod)
+        {
+            _aimedWatches.Add(message.Client);
+        }
+        else if (message.IsOfWatchCheck && _aimedWatches.Contains(message.Client))
         {
             return;
         }
