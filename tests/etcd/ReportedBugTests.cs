@@ -16,12 +16,8 @@ public sealed class ReportedBugTests(ITestOutputHelper output)
             .Select(static method => method.Name),
     ];
 
-    /// <summary>The default search misses one kind. docs/results/other-packages.md says so.</summary>
-    public static TheoryData<string> FoundKinds { get; } =
-        [.. Kinds.Where<string>(static kind => kind != nameof(ReportedDataCases.SkipsAheadAfterSilence))];
-
     [Theory]
-    [MemberData(nameof(FoundKinds))]
+    [MemberData(nameof(Kinds))]
     public async Task The_bug_is_found(string kind)
     {
         var report = await Find<BuggyLeases, BuggyData>(kind).FailAsync();
