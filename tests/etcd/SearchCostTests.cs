@@ -45,7 +45,7 @@ public sealed class SearchCostTests
 
     [Theory]
     [InlineData(1)]
-    [InlineData(15)]
+    [InlineData(25)]
     public void Faults_are_aimed_at_calls_that_resemble_the_check(int seconds)
     {
         var pairs = RecordPairs(async app =>
