@@ -35,6 +35,9 @@ internal sealed class Tool
     /// <summary>An etcd of version 3.5 or later.</summary>
     public const string NewerEtcd = "newer-etcd";
 
+    /// <summary>A proxy for gRPC.</summary>
+    public const string Nginx = "nginx";
+
     /// <summary>Restores snapshots for etcd, up to version 3.5.</summary>
     public const string Etcdctl = "etcdctl";
 
@@ -60,6 +63,7 @@ internal sealed class Tool
         [Env] =
             new("env with --default-signal, as GNU's from 8.31 on", "env") { Probe = ["--default-signal=INT", "true"] },
         [Mounts] = new("unshare that may mount, and mkfs.ext4", "unshare") { Probe = ["--mount", "mkfs.ext4", "-V"] },
+        [Nginx] = new("nginx", "nginx"),
         [SystemdAnalyze] = new("systemd-analyze", "systemd-analyze"),
     };
 
