@@ -180,7 +180,7 @@ internal sealed class Worker(string host)
     private Process Start(WorkerRequest request, string scratch, Dictionary<string, string> variables)
     {
         var (assembly, program) = (request.Assembly, typeof(Worker).Assembly.Location);
-        var folder = Path.GetDirectoryName(program);
+        var (tests, folder) = (Path.GetDirectoryName(assembly) ?? "", Path.GetDirectoryName(program));
         var mine = $"{AppContext.GetData("APP_CONTEXT_DEPS_FILES")}".Split(DepsSeparator)
             .FirstOrDefault(file => Path.GetDirectoryName(file) == folder);
         var start = new ProcessStartInfo(host)
@@ -188,7 +188,7 @@ internal sealed class Worker(string host)
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
-            WorkingDirectory = Path.GetDirectoryName(assembly),
+            WorkingDirectory = tests,
         };
         start.ArgumentList.Add("exec");
 
@@ -217,11 +217,12 @@ internal sealed class Worker(string host)
         var runtimes = new DirectoryInfo($"{Path.GetDirectoryName(host)}/shared/Microsoft.NETCore.App");
         if (runtimes.Exists && runtimes.GetDirectories() is [{ FullName: var runtime }])
         {
-            var tests = Path.GetDirectoryName(assembly) ?? "";
             Array.ForEach(LaterAssemblies.ArgumentsFor(tests, runtime, scratch), start.ArgumentList.Add);
         }
 
         start.ArgumentList.Add(program);
+        start.Environment[PrecompiledAssemblies.ExclusionVariable] = PrecompiledAssemblies.ListIn(tests);
+
         // With a single processor, code that spins yields at once, and so reaches the scheduler.
         start.Environment["DOTNET_PROCESSOR_COUNT"] = "1";
         start.Environment["DOTNET_TieredPGO"] = "0";
