@@ -38,5 +38,7 @@ public sealed record LeaseGrantResult(long Revision, LeaseInfo Lease);
 /// <param name="Revision">
 /// The revision at which the keys of the lease were deleted, or the store's revision if the lease had no keys.
 /// </param>
-/// <param name="Deleted">The number of deleted keys.</param>
+/// <param name="Deleted">
+/// The number of deleted keys, or -1 if the store is on a server that could neither list nor count them.
+/// </param>
 public sealed record LeaseRevokeResult(long Revision, long Deleted);

@@ -31,6 +31,7 @@ internal sealed class RemoteRevocation(RemoteConnection connection, long leaseId
         }
     }
 
+    /// <returns>-1 if the keys can't be counted.</returns>
     /// <remarks>Unlike the list, this needs permission to read all keys, and visits all of them.</remarks>
     private async Task<long> CountDeletedAsync(long revision, CancellationToken cancellationToken)
     {
@@ -39,12 +40,10 @@ internal sealed class RemoteRevocation(RemoteConnection connection, long leaseId
             // If the lease has lost its keys meanwhile, the revision belongs to another write, which can add keys.
             return Math.Max(0, await CountAtAsync(revision - 1) - await CountAtAsync(revision));
         }
-        catch (RpcException e)
+        catch (Exception e) when (e is RpcException or OperationCanceledException or ObjectDisposedException)
         {
-            throw new IOException(
-                $"Lease {leaseId} was revoked at revision {revision}, but its deleted keys can't be counted: "
-                + $"{e.Status.Detail}.",
-                e);
+            // The lease is revoked, so the call must not fail.
+            return -1;
         }
 
         async Task<long> CountAtAsync(long at) => (await Client.GetAsync(

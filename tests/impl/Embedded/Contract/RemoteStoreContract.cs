@@ -74,7 +74,7 @@ public abstract class RemoteStoreContract : StoreContract
     }
 
     [Fact(Timeout = Hang.Milliseconds)]
-    public async Task A_revocation_that_cannot_count_its_keys_says_that_it_was_applied()
+    public async Task A_revocation_that_cannot_count_its_keys_succeeds()
     {
         var (key, lease) = (new string('k', 2000), (await Store.GrantLeaseAsync(TimeSpan.FromHours(1))).Id);
         await Store.PutAsync(new PutOp(key, "v") { Lease = lease });
@@ -83,9 +83,8 @@ public abstract class RemoteStoreContract : StoreContract
             [_url], new() { User = "app", Password = "secret" }, new() { ResponseBytesMax = 1000 });
         await using var store = await VigilStore.ConnectAsync(client);
 
-        var failure = await Assert.ThrowsAsync<IOException>(() => store.RevokeLeaseAsync(lease));
+        Assert.Equal(new LeaseRevokeResult(Revision: 3, Deleted: -1), await store.RevokeLeaseAsync(lease));
 
-        Assert.Matches($"^Lease {lease} was revoked .*permission denied", failure.Message);
         Assert.Null(await store.GetLeaseAsync(lease));
     }
 
