@@ -7,6 +7,9 @@ namespace Vigil.Embedded;
 /// <remarks>The methods that return a task leave the caller's synchronization context themselves.</remarks>
 internal interface IStoreBackend : IAsyncDisposable
 {
+    /// <summary>The store in this process; null for a store on a server.</summary>
+    StoreEngine? Engine => null;
+
     long CurrentRevision { get; }
 
     long CompactRevision { get; }

@@ -21,7 +21,7 @@ internal sealed class StoreTelemetry
 
     public StoreTelemetry(IStoreBackend backend, ILoggerFactory loggers, IMeterFactory? meters)
     {
-        var engine = (backend as LocalBackend)?.Engine;
+        var engine = backend.Engine;
         (_backend, Name, Logger) = (backend, engine?.Name ?? "remote", loggers.CreateLogger<VigilStore>());
         _meter = meters?.Create(MeterName) ?? new Meter(MeterName);
         _durations = _meter.CreateHistogram(

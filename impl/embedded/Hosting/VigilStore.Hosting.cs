@@ -1,16 +1,22 @@
 using System.Runtime.CompilerServices;
 using Vigil.Embedded.Hosting;
 using Vigil.Seams;
+using Vigil.Storage;
 
 namespace Vigil.Embedded;
 
-/// <content>The members that use the real clock, threads and file system.</content>
+/// <content>The members that choose the clock, the threads and the file system.</content>
 public sealed partial class VigilStore
 {
     /// <summary>Creates an empty store that keeps its data only in memory.</summary>
     /// <param name="options">The settings, or <see langword="null"/> to use the defaults.</param>
-    public static VigilStore CreateInMemory(VigilStoreOptions? options = null) =>
-        new(StoreEngine.CreateInMemory(VigilStoreOptions.Checked(options), RealEnvironment.Instance));
+    public static VigilStore CreateInMemory(VigilStoreOptions? options = null)
+    {
+        options = VigilStoreOptions.Checked(options);
+        return IProcessSeams.Current is { } process
+            ? new VigilStore(SuppliedEnvironment.CreateInMemory(process, options))
+            : new VigilStore(StoreEngine.CreateInMemory(options, RealEnvironment.Instance));
+    }
 
     /// <inheritdoc cref="OpenAsync(string, VigilStoreOptions?, CancellationToken)"/>
     public static Task<VigilStore> OpenAsync(string directory, CancellationToken cancellationToken = default) =>
@@ -25,9 +31,9 @@ public sealed partial class VigilStore
     /// </param>
     /// <param name="options">The settings, or <see langword="null"/> to use the defaults.</param>
     /// <param name="cancellationToken">A token that cancels the operation.</param>
-    /// <exception cref="Storage.StorageException">
+    /// <exception cref="StorageException">
     /// The directory is in use, is damaged, contains other files or an unfinished copy, or belongs to a cluster with
-    /// several members. <see cref="Storage.StorageException.Error"/> tells which.
+    /// several members. <see cref="StorageException.Error"/> tells which.
     /// </exception>
     /// <exception cref="IOException">The directory cannot be created, read or written.</exception>
     [OverloadResolutionPriority(1)] // Otherwise `new() { ... }` would be taken for a CancellationToken.
@@ -37,7 +43,7 @@ public sealed partial class VigilStore
         ArgumentException.ThrowIfNullOrWhiteSpace(directory);
         using (CallerContext.Leave())
         {
-            return RealEnvironment.OpenAsync(directory, VigilStoreOptions.Checked(options), cancellationToken);
+            return OpenDirectoryAsync(directory, VigilStoreOptions.Checked(options), cancellationToken);
         }
     }
 
@@ -52,7 +58,7 @@ public sealed partial class VigilStore
     /// A copy that has not finished can't be opened, and you can repeat the call with the same directory. To check a
     /// copy, open it with <see cref="VigilStoreOptions.ReadOnly"/>. Opening it without that option restores it.
     /// </remarks>
-    /// <exception cref="Storage.StorageException">The directory is not empty, or a file is unreadable.</exception>
+    /// <exception cref="StorageException">The directory is not empty, or a file is unreadable.</exception>
     /// <exception cref="IOException">The directory cannot be created or written.</exception>
     /// <exception cref="NotSupportedException">The store is on a server.</exception>
     public Task<long> BackupAsync(string directory, CancellationToken cancellationToken = default)
@@ -60,12 +66,34 @@ public sealed partial class VigilStore
         ArgumentException.ThrowIfNullOrWhiteSpace(directory);
         using (CallerContext.Leave())
         {
-            return _backend is LocalBackend local
-                ? RealEnvironment.BackupAsync(local.Engine, directory, cancellationToken)
-                : throw new NotSupportedException("The store is on a server. Back it up with `vigil snapshot save`.");
+            var engine = _backend.Engine
+                ?? throw new NotSupportedException("The store is on a server. Back it up with `vigil snapshot save`.");
+            return IProcessSeams.Current is { } process
+                ? engine.BackupAsync(process.OpenDirectory(directory), cancellationToken)
+                : RealEnvironment.BackupAsync(engine, directory, cancellationToken);
         }
     }
 
     /// <summary>Closes the store like <see cref="DisposeAsync"/>, but blocks the calling thread.</summary>
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
+
+    private static async Task<VigilStore> OpenDirectoryAsync(
+        string directory, VigilStoreOptions options, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        try
+        {
+            return new VigilStore(IProcessSeams.Current is { } process
+                ? await SuppliedEnvironment.OpenAsync(process, directory, options, cancellationToken)
+                : await RealEnvironment.OpenAsync(directory, options, cancellationToken));
+        }
+        catch (StorageException e) when (e.LibraryMessage is not null)
+        {
+            throw e.ForLibrary();
+        }
+        catch (InvalidDataException e)
+        {
+            throw new StorageException($"{Path.GetFullPath(directory)}: {e.Message} {Refusals.OpenBackup}", e);
+        }
+    }
 }

@@ -56,11 +56,8 @@ internal sealed class DiskImage
     /// <summary>Whether a crash could undo a creation, a renaming or a deletion.</summary>
     public bool HasUnsyncedNames => _changes.Count > 0;
 
-    /// <summary>The holder of the disk's lock; null when it is not locked.</summary>
-    internal object? Owner { get; set; }
-
-    /// <summary>The process of the lock's holder.</summary>
-    internal SimProcess? OwnerProcess { get; set; }
+    /// <summary>The locks that processes hold.</summary>
+    internal DirectoryLocks Locks { get; } = new();
 
     /// <summary>Freezes the disk, as an operator freezes a file system, or a host the device of its guests.</summary>
     /// <returns>An action that ends this freeze. The disk is thawed when all freezes have ended.</returns>
@@ -147,7 +144,7 @@ internal sealed class DiskImage
             _names.Add(name, node);
         }
 
-        (Owner, OwnerProcess) = (null, null);
+        Locks.Clear();
         Hanging = 0;
     }
 

@@ -90,14 +90,7 @@ internal sealed class SimDisk : IDisk
     public async ValueTask<IDisposable?> LockAsync()
     {
         await StepAsync(writes: true);
-        if (_image.Owner is not null && _image.OwnerProcess?.IsAlive == true)
-        {
-            return null;
-        }
-
-        var held = new Held(_image);
-        (_image.Owner, _image.OwnerProcess) = (held, _process);
-        return held;
+        return _image.Locks.TryTake(directory: "", _process, isShared: false);
     }
 
     internal async ValueTask StepAsync(bool writes)
@@ -274,15 +267,4 @@ internal sealed class SimDisk : IDisk
     private IOException NoSpace() => new($"No space left on device: {Name}", Full);
 
     private IOException Failed(string what) => new($"Input/output error: {Name}: {what}", DeviceFailed);
-
-    private sealed class Held(DiskImage image) : IDisposable
-    {
-        public void Dispose()
-        {
-            if (image.Owner == this)
-            {
-                (image.Owner, image.OwnerProcess) = (null, null);
-            }
-        }
-    }
 }

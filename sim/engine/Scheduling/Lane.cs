@@ -74,6 +74,10 @@ internal sealed class Lane : SynchronizationContext, IControlledContext
     }
 
     /// <inheritdoc/>
+    /// <remarks>With threads, the instrumented runtime simulates the real seams.</remarks>
+    public IProcessSeams? Seams => Scheduler.Threads is null ? Process : null;
+
+    /// <inheritdoc/>
     public override SynchronizationContext CreateCopy() => this;
 
     /// <inheritdoc/>

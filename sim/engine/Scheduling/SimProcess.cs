@@ -9,7 +9,7 @@ namespace Vigil.Sim.Engine;
 /// Divergence from a real process: code between two awaits is never interrupted, and memory that other processes can
 /// reach survives; storage is simulated separately.
 /// </remarks>
-internal sealed class SimProcess : ISpawner, IEntropy
+internal sealed class SimProcess : IProcessSeams
 {
     private readonly Scheduler _scheduler;
     private readonly SortedDictionary<int, Lane> _running = [];
@@ -62,6 +62,16 @@ internal sealed class SimProcess : ISpawner, IEntropy
 
     /// <summary>Its clock and timers.</summary>
     public SimClock Clock { get; }
+
+    /// <summary>The disk of its machine. A process without a machine has a disk of its own.</summary>
+    public DiskImage Disk
+    {
+        get => field ??= new DiskImage($"the disk of {Name}");
+        set;
+    }
+
+    /// <inheritdoc/>
+    TimeProvider IProcessSeams.Time => Clock;
 
     /// <summary>The scheduler that runs it.</summary>
     internal Scheduler Scheduler => _scheduler;
@@ -127,6 +137,20 @@ internal sealed class SimProcess : ISpawner, IEntropy
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(bound);
         return (int)(((long)_scheduler.Choices.Next(ChoiceKind.Entropy, site, bound) + EntropyOffset) % bound);
+    }
+
+    /// <inheritdoc/>
+    public IDirectory OpenDirectory(string path) => new SimDirectory(this, Disk, path);
+
+    /// <inheritdoc/>
+    /// <remarks>An invariant runs between two steps, and can't wait for another step.</remarks>
+    public async ValueTask YieldAsync()
+    {
+        if (_scheduler.IsRunningStep)
+        {
+            await Task.Yield();
+            _scheduler.Touch(Resource, writes: true);
+        }
     }
 
     /// <summary>

@@ -24,11 +24,11 @@ public sealed class MachineProcess : ISpawner, IEntropy
     private readonly SimProcess _process;
     private SimServer? _server;
 
-    internal MachineProcess(SimWorld world, SimProcess process, DiskImage disk)
+    internal MachineProcess(SimWorld world, SimProcess process)
     {
         _world = world;
         _process = process;
-        Disk = new SimDisk(process, disk);
+        Disk = new SimDisk(process, process.Disk);
     }
 
     /// <summary>Gets the name of the machine.</summary>

@@ -381,8 +381,8 @@ public sealed class SimMachine
     private SimProcess Boot()
     {
         var process = _scheduler.NewProcess(Name, _drift);
-        process.OnFailure = Fail;
-        var inside = new MachineProcess(_world, process, Disk);
+        (process.OnFailure, process.Disk) = (Fail, Disk);
+        var inside = new MachineProcess(_world, process);
         _ = process.Spawn("main", () => RunAsync(inside));
         return process;
     }

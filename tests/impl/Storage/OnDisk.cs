@@ -19,6 +19,7 @@ internal static class OnDisk
     {
         var scheduler = new Scheduler(new ChoiceStream(new ReplayChooser([], isStrict: false)));
         var process = scheduler.NewProcess("member");
+        process.Disk = image;
         Exception? failure = null;
         process.OnFailure = (_, thrown) => failure = thrown;
         scheduler.Run(process.Spawn("main", () => body(new SimDisk(process, image))), maxSteps);

@@ -28,6 +28,16 @@ public sealed class DiskTests
     }
 
     [Theory]
+    [MemberData(nameof(OfDisks))]
+    public void In_a_simulated_directory(string law)
+    {
+        var image = new DiskImage("disk");
+        Array.ForEach(["other", "data2/other", "data/inner/other"], name => image.Put(name, []));
+        var run = Find(law).CreateDelegate<Func<IDisk, IDiskTrouble, Task>>();
+        OnDisk.Run(image, _ => run(IProcessSeams.Current!.OpenDirectory("data"), new SimulatedTrouble(image)));
+    }
+
+    [Theory]
     [Trait("Category", "Tools")]
     [MemberData(nameof(OfDisks))]
     public void In_a_directory(string law) => DiskProcess.RunPreloaded(Find(law));
