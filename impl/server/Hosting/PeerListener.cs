@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Vigil.Server.Hosting.Http2;
 
 namespace Vigil.Server.Hosting;
 
@@ -11,14 +12,16 @@ internal sealed class PeerListener
 {
     private static readonly ConditionalWeakTable<ListenOptions, PeerListener> Marked = [];
 
-    /// <summary>Marks a listener and its connections.</summary>
+    /// <summary>Marks a listener and its connections, which are subject to the member's limits at once.</summary>
     public static void Mark(ListenOptions listen)
     {
         var mark = Marked.GetValue(listen, static _ => new PeerListener());
         listen.Use(next => connection =>
         {
             connection.Features.Set(mark);
-            return next(connection);
+            return connection.Features.Get<ConnectionAdmission>()?.TryAdmit() == false
+                ? Task.CompletedTask
+                : next(connection);
         });
     }
 

@@ -9,6 +9,7 @@ using Microsoft.Extensions.Options;
 using Vigil.Replica;
 using Vigil.Server.Concurrency;
 using Vigil.Server.Hosting.Gateway;
+using Vigil.Server.Hosting.Http2;
 using Vigil.Server.Hosting.Observing;
 using Vigil.Server.Hosting.Pages;
 using Vigil.Server.Hosting.Tls;
@@ -123,7 +124,7 @@ public static class VigilEndpoints
 
             if (endpoint.RequestDelegate is { } open)
             {
-                endpoint.RequestDelegate = web.Guard(RequiredCertificates.Guard(open, tls));
+                endpoint.RequestDelegate = ConnectionAdmission.Guard(web.Guard(RequiredCertificates.Guard(open, tls)));
             }
 
             PeerListener.Guard(endpoint, isForPeers);

@@ -34,6 +34,7 @@ public static class VigilServices
     /// host decides where Kestrel listens. <see cref="VigilServerOptions.ListenClientUrls"/> determines only the URLs
     /// that the member advertises. The member adjusts Kestrel's HTTP/2 windows to its memory. A stream window that you
     /// have set stays unchanged. The member also adds middleware that keeps Kestrel from losing HTTP/2 responses.
+    /// A connection is subject to the member's limits only after it has called one of Vigil's services.
     /// </para>
     /// <para>
     /// If the host has already registered a <see cref="TimeProvider"/>, an <see cref="IEntropy"/> or an

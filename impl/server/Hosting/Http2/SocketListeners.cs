@@ -9,11 +9,19 @@ using Vigil.Replica;
 namespace Vigil.Server.Hosting.Http2;
 
 /// <summary>
-/// Kestrel's sockets, for all ports of the host. Connections are refused while there are too many open files or there
-/// is no memory for them, and are ended like <see cref="AcceptedConnection"/> says.
+/// Kestrel's sockets, for all ports of the host. The member refuses connections while there are too many open files or
+/// there is no memory for them. They are ended like <see cref="AcceptedConnection"/> says.
 /// </summary>
+/// <remarks>
+/// Only a host with <see cref="Listeners"/> belongs to the member. In any other host, a connection is subject to the
+/// limits once it uses the member.
+/// </remarks>
 internal sealed class SocketListeners(
-    IOptions<SocketTransportOptions> options, ILoggerFactory loggers, OpenFiles files, MemoryAccount memory)
+    IOptions<SocketTransportOptions> options,
+    ILoggerFactory loggers,
+    OpenFiles files,
+    MemoryAccount memory,
+    Listeners? own = null)
     : IConnectionListenerFactory, IConnectionListenerFactorySelector
 {
     /// <summary>The memory of an idle HTTP/2 connection that has served a call.</summary>
@@ -25,9 +33,9 @@ internal sealed class SocketListeners(
 
     public async ValueTask<IConnectionListener> BindAsync(
         EndPoint endpoint, CancellationToken cancellationToken = default) =>
-        new Listener(await _sockets.BindAsync(endpoint, cancellationToken), files, memory);
+        new Listener(await _sockets.BindAsync(endpoint, cancellationToken), files, memory, isOwn: own is not null);
 
-    private sealed class Listener(IConnectionListener sockets, OpenFiles files, MemoryAccount memory)
+    private sealed class Listener(IConnectionListener sockets, OpenFiles files, MemoryAccount memory, bool isOwn)
         : IConnectionListener
     {
         private int _open;
@@ -41,9 +49,12 @@ internal sealed class SocketListeners(
         {
             while (await sockets.AcceptAsync(cancellationToken) is { } connection)
             {
-                if (TryAdmit(connection) is { } accepted)
+                var descriptor = connection.Features.Get<IConnectionSocketFeature>()?.Socket.Handle;
+                var admission = new ConnectionAdmission(() => TryAdmit(descriptor));
+                if (!isOwn || admission.TryAdmit())
                 {
-                    return accepted;
+                    connection.Features.Set(admission);
+                    return new AcceptedConnection(connection, admission.Dispose);
                 }
 
                 connection.Abort(new ConnectionAbortedException("This process has too many connections."));
@@ -58,11 +69,10 @@ internal sealed class SocketListeners(
 
         public ValueTask DisposeAsync() => sockets.DisposeAsync();
 
-        private AcceptedConnection? TryAdmit(ConnectionContext connection)
+        private Admitted? TryAdmit(nint? descriptor)
         {
             var others = Volatile.Read(ref _open);
-            if (connection.Features.Get<IConnectionSocketFeature>()?.Socket is { } socket
-                && !files.TryTake(socket.Handle, others))
+            if (descriptor is { } file && !files.TryTake(file, others))
             {
                 return null;
             }
@@ -81,11 +91,16 @@ internal sealed class SocketListeners(
             }
 
             Interlocked.Increment(ref _open);
-            return new AcceptedConnection(connection, () =>
+            return new Admitted(this, reservation);
+        }
+
+        private sealed class Admitted(Listener listener, IDisposable? reservation) : IDisposable
+        {
+            public void Dispose()
             {
                 reservation?.Dispose();
-                Interlocked.Decrement(ref _open);
-            });
+                Interlocked.Decrement(ref listener._open);
+            }
         }
     }
 }
