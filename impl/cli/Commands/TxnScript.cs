@@ -14,7 +14,22 @@ internal sealed class TxnScript(TextReader lines, Terminal terminal, bool isInte
 
     private int _lineNumber;
 
+    /// <summary>The number of lines that the input has had so far.</summary>
+    private int _linesRead;
+
     public TxnRequest Read()
+    {
+        var txn = ReadParts();
+
+        // A script that has failed writes nothing, or one line break. As in etcdctl, three empty parts are valid.
+        return txn.CalculateSize() == 0 && _linesRead < 3
+            ? throw new CliException(
+                "invalid txn request: the input is empty; write the transaction to stdin, or use --interactive",
+                ExitCodes.InvalidInput)
+            : txn;
+    }
+
+    private TxnRequest ReadParts()
     {
         var txn = new TxnRequest();
         try
@@ -58,7 +73,9 @@ internal sealed class TxnScript(TextReader lines, Terminal terminal, bool isInte
     private string? ReadLine()
     {
         _lineNumber++;
-        return lines.ReadLine()?.Trim();
+        var line = lines.ReadLine();
+        _linesRead += line is null ? 0 : 1;
+        return line?.Trim();
     }
 
     private IEnumerable<T> ReadPart<T>(string prompt, Func<string, T> parse)

@@ -51,6 +51,19 @@ public sealed class TxnScriptTests
         Assert.Contains("unexpected argument \"surplus\"", errors, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("\n")]
+    [InlineData(" \r\n\r\n")]
+    public void Empty_input_is_rejected(string input) =>
+        Assert.Equal(ExitCodes.InvalidInput, Assert.Throws<CliException>(() => Read(input)).ExitCode);
+
+    [Theory]
+    [InlineData("\n\n\n", 0)]
+    [InlineData("mod(\"a\") > \"0\"", 1)]
+    public void Three_empty_parts_or_one_line_are_a_transaction(string input, int comparisons) =>
+        Assert.Equal(comparisons, Read(input).Compare.Count);
+
     [Fact]
     public void A_confirmed_range_is_deleted() => Assert.Equal(
         "c", Assert.Single(Read("\ndel a c --range\n").Success).RequestDeleteRange.RangeEnd.ToStringUtf8());
