@@ -60,7 +60,14 @@ internal static class VigilCommand
             if (args is [ServeCommand.Name, .. var flags] && !flags.Any(flag => flag is "--help" or "-h" or "-?"))
             {
                 parsed = Parse(root, [ServeCommand.Name]);
-                settings = ServeSettings.Read(parsed.CommandResult.Command, flags, Settings.All());
+                var read = ServeSettings.Read(parsed.CommandResult.Command, flags, Settings.All());
+                if (read.IsFromFile)
+                {
+                    ServeCheck.AddProblems(read);
+                }
+
+                read.Problems.ThrowIfAny();
+                settings = read;
                 args = [ServeCommand.Name, .. settings.Words];
                 foreach (var warning in settings.Warnings)
                 {
@@ -193,7 +200,7 @@ internal static class VigilCommand
         return new CliException($"unknown flag: {name}{suggestion}") { IsUsage = true };
     }
 
-    private static void Check(ParseResult parsed)
+    internal static void Check(ParseResult parsed)
     {
         DemandCommand(parsed);
         var command = parsed.CommandResult.Command;

@@ -69,8 +69,9 @@ internal static class ConfigFile
         new(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true);
 
     /// <summary>Reads a file. Keys without a value are ignored, except for <c>data-dir</c>.</summary>
-    /// <exception cref="CliException">The file can't be read, has no keys, or has an unknown one.</exception>
-    public static IReadOnlyList<Given> Read(string path, FlagNames names)
+    /// <remarks>An invalid key is left out, and becomes one of the problems.</remarks>
+    /// <exception cref="CliException">The file can't be read, or has no keys.</exception>
+    public static IReadOnlyList<Given> Read(string path, FlagNames names, Problems problems)
     {
         string text;
         var yaml = new YamlStream();
@@ -103,7 +104,8 @@ internal static class ConfigFile
             // A full disk or a failed template leaves such a file. The member would start in another directory.
             [] or [{ RootNode: YamlMappingNode { Children.Count: 0 } }] => throw CliException.BadFlag(
                 $"{path} has no settings; write at least one, such as data-dir, or omit --config-file"),
-            [{ RootNode: YamlMappingNode root }] => [.. root.Children.SelectMany(child => Read(path, child, names))],
+            [{ RootNode: YamlMappingNode root }] =>
+                [.. root.Children.SelectMany(child => problems.Read(() => Read(path, child, names, problems)))],
             _ => throw CliException.BadFlag(
                 FindStrayText(text) is { } stray
                     ? $"{path}, {stray}"
@@ -123,7 +125,8 @@ internal static class ConfigFile
             : line.Contains(":\u00a0", StringComparison.Ordinal) ? "a no-break space follows its key; use a plain space"
             : null;
 
-    private static IEnumerable<Given> Read(string path, KeyValuePair<YamlNode, YamlNode> child, FlagNames names)
+    private static IEnumerable<Given> Read(
+        string path, KeyValuePair<YamlNode, YamlNode> child, FlagNames names, Problems problems)
     {
         var key = TextOf(child.Key);
         if (!Sections.TryGetValue(key, out var section))
@@ -136,12 +139,12 @@ internal static class ConfigFile
         }
 
         return child.Value is YamlMappingNode keys
-            ? keys.Children.SelectMany(one => ReadValue(
+            ? keys.Children.SelectMany(one => problems.Read(() => ReadValue(
                 path, one,
                 section.TryGetValue(TextOf(one.Key), out var name)
                     ? name
                     : throw Unknown(path, one.Key, $"; the valid keys are {string.Join(", ", section.Keys)}"),
-                names))
+                names)))
             : TextOf(child.Value).Length == 0 ? []
             : throw CliException.BadFlag(
                 $"{path}, line {child.Key.Start.Line}: {key} must have nested keys, not a value");

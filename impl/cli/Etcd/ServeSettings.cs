@@ -18,6 +18,14 @@ internal sealed class ServeSettings
     /// <summary>The most edits by which a variable differs from the one that it is taken to misspell.</summary>
     private const int MaxTypos = 2;
 
+    /// <summary>The variables for a CA file that etcd has removed, with the flags that replace them.</summary>
+    private static readonly Dictionary<string, string> RemovedVariables = new(StringComparer.Ordinal)
+    {
+        ["ETCD_CA_FILE"] = "--trusted-ca-file",
+        ["ETCD_CLIENT_CA_FILE"] = "--trusted-ca-file",
+        ["ETCD_PEER_CA_FILE"] = "--peer-trusted-ca-file",
+    };
+
     private readonly FlagNames _names;
     private readonly SortedDictionary<string, Given> _given = new(StringComparer.Ordinal);
     private readonly List<string> _warnings = [];
@@ -31,11 +39,17 @@ internal sealed class ServeSettings
     /// <summary>Warnings about settings without effect, one sentence each.</summary>
     public IReadOnlyList<string> Warnings => _warnings;
 
+    /// <summary>The settings that are invalid, or that can't be ignored safely.</summary>
+    public Problems Problems { get; } = new();
+
+    /// <summary>Whether the settings are those of a configuration file.</summary>
+    public bool IsFromFile { get; private set; }
+
     /// <summary>Reads the settings from all sources.</summary>
     /// <param name="serve">The <c>serve</c> command with its flags.</param>
     /// <param name="words">The words after the command's name.</param>
     /// <param name="variables">The process's environment variables.</param>
-    /// <exception cref="CliException">A flag is unknown, has no value, or can't be ignored safely.</exception>
+    /// <exception cref="CliException">A flag is unknown or has no value, or the file can't be read.</exception>
     public static ServeSettings Read(
         Command serve, IReadOnlyList<string> words, IReadOnlyDictionary<string, string> variables)
     {
@@ -44,11 +58,12 @@ internal sealed class ServeSettings
         var written = GoFlags.Read(words, names).ToList();
         var set = settings.ReadVariables(variables).ToList();
         var file = (written.FindLast(IsConfig) ?? set.Find(IsConfig))?.Value;
-        if (string.IsNullOrEmpty(file) || written.Exists(static given => given.Flag == "--version"))
+        var printsVersion = written.Exists(static given => given.Flag == "--version");
+        if (string.IsNullOrEmpty(file) || printsVersion)
         {
             set.RemoveAll(variable => written.Exists(flag => settings.Excludes(flag, variable)));
             settings.Take([.. set, .. written]);
-            settings.RejectMisspelledProtection(variables);
+            settings.RejectMisspelledProtection(printsVersion ? [] : variables);
             return settings;
         }
 
@@ -60,7 +75,8 @@ internal sealed class ServeSettings
                 + $" {string.Join(", ", ignored.Select(given => given.Source ?? given.Flag))}");
         }
 
-        settings.Take(ConfigFile.Read(file, names));
+        settings.IsFromFile = true;
+        settings.Take(ConfigFile.Read(file, names, settings.Problems));
         settings.RejectMisspelledProtection(variables);
         if (settings._given.GetValueOrDefault(DirectoryFlag) is { Value: "" } empty)
         {
@@ -69,11 +85,11 @@ internal sealed class ServeSettings
             settings._warnings.Add($"{empty.Place} has no value, so the member uses the default directory");
         }
 
-        if (ignored.Find(settings.IsLostProtection) is { } lost)
+        foreach (var lost in ignored.Where(settings.IsLostProtection))
         {
-            throw new CliException(
+            settings.Problems.Add(new CliException(
                 $"{lost.Place} would have no effect, because {ConfigFlag} replaces all flags and environment variables:"
-                + $" move the setting to {file}");
+                + $" move the setting to {file}"));
         }
 
         return settings;
@@ -88,6 +104,14 @@ internal sealed class ServeSettings
             .Where(given => given.Source is not null && IsNamed(given.Flag, message))
             .Select(given => $"{given.Flag} is set by {given.Source}").ToList();
         return places.Count == 0 ? message : $"{message} ({string.Join("; ", places)})";
+    }
+
+    /// <summary>Removes the flags that an error message mentions, and returns whether there were any.</summary>
+    public bool RemoveNamedIn(string message)
+    {
+        var named = _given.Keys.Where(flag => IsNamed(flag, message)).ToList();
+        named.ForEach(flag => _given.Remove(flag));
+        return named.Count > 0;
     }
 
     private static bool IsConfig(Given given) => given.Flag == ConfigFlag;
@@ -109,23 +133,31 @@ internal sealed class ServeSettings
     private bool IsDurable(Given given) => ServeClusterSyntax.DurableFlags.Contains(_names[given.Flag].Name);
 
     /// <summary>Rejects an unknown variable that is close to that of a protection which the member lacks.</summary>
-    private void RejectMisspelledProtection(IReadOnlyDictionary<string, string> variables)
+    private void RejectMisspelledProtection(IEnumerable<KeyValuePair<string, string>> variables)
     {
         var unknown = variables.Where(static one => one.Value.Length > 0).Select(static one => one.Key)
             .Where(static variable => variable.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase))
             .Except(_names.All.Select(VariableOf));
         foreach (var variable in unknown.Order(StringComparer.Ordinal))
         {
-            var (typos, flag) = ServeHelp.Protecting
-                .Select(flag => (Typos: Levenshtein.Distance(Settings.NameOf(variable), VariableOf(flag)), Flag: flag))
-                .MinBy(static match => match.Typos);
-            if (typos <= MaxTypos && _given.GetValueOrDefault(flag) is not { Value.Length: > 0 })
+            if (FindMeantProtection(variable) is { } flag
+                && _given.GetValueOrDefault(flag) is not { Value.Length: > 0 })
             {
-                throw CliException.BadFlag(
+                Problems.Add(CliException.BadFlag(
                     $"{variable} is unknown, so the member would run without {flag}: rename the variable to"
-                    + $" {VariableOf(flag)}, or remove it");
+                    + $" {VariableOf(flag)}, or remove it"));
             }
         }
+    }
+
+    /// <summary>The flag of the protection that an unknown variable stands for; null if there is none.</summary>
+    private static string? FindMeantProtection(string variable)
+    {
+        var name = Settings.NameOf(variable);
+        var (typos, flag) = ServeHelp.Protecting
+            .Select(flag => (Typos: Levenshtein.Distance(name, VariableOf(flag)), Flag: flag))
+            .MinBy(static match => match.Typos);
+        return RemovedVariables.GetValueOrDefault(name) ?? (typos <= MaxTypos ? flag : null);
     }
 
     /// <summary>Whether an ignored setting asks for a protection that the effective settings lack.</summary>
@@ -173,31 +205,35 @@ internal sealed class ServeSettings
     private void Take(IEnumerable<Given> all)
     {
         var last = new SortedDictionary<string, Given>(StringComparer.Ordinal);
-        foreach (var given in all.SelectMany(one => one.Flag == GateList.Flag ? GateList.Open(one, _names) : [one]))
+        foreach (var given in all.SelectMany(
+            one => one.Flag == GateList.Flag ? Problems.Read(() => GateList.Open(one, _names)) : [one]))
         {
             last[_names[given.Flag].Name] = given;
         }
 
-        foreach (var (name, given) in last)
+        foreach (var given in last.Values.SelectMany(one => Problems.Read<Given>(() => [WithTruth(one)])))
         {
-            var known = _names[name];
-            var value = known.IsSwitch && given.Value.Length > 0
-                ? GoFlags.Truth(given.Place, given.Value)
-                : given.Value;
+            var known = _names[given.Flag];
             if (known.Etcd is not { } flag)
             {
-                _given[name] = new Given(name, value, given.Source);
+                _given[known.Name] = given with { Flag = known.Name };
             }
-            else if (value.Length > 0 && !flag.Holds(value))
+            else if (given.Value.Length > 0 && !flag.Holds(given.Value))
             {
                 var sentence = $"{given.Place}: {flag.Here}";
                 if (flag.IsRefused)
                 {
-                    throw new CliException(sentence);
+                    Problems.Add(new CliException(sentence));
+                    continue;
                 }
 
                 _warnings.Add(sentence);
             }
         }
     }
+
+    /// <summary>Replaces the value of a Boolean flag with <c>true</c> or <c>false</c>.</summary>
+    private Given WithTruth(Given given) => _names[given.Flag].IsSwitch && given.Value.Length > 0
+        ? given with { Value = GoFlags.Truth(given.Place, given.Value) }
+        : given;
 }

@@ -14,30 +14,33 @@ internal sealed class Listeners
     private readonly ServerTls? _clientTls;
     private readonly ServerTls? _peerTls;
     private readonly HttpOptions _http;
+    private readonly Action<Exception>? _onProblem;
 
     /// <summary>Parses the URLs and loads the certificates.</summary>
+    /// <param name="options">The server's options.</param>
+    /// <param name="onProblem">Gets each of the following exceptions; null to throw the first one.</param>
     /// <exception cref="ListenException">A URL is malformed or not supported.</exception>
     /// <exception cref="StartException">
     /// The certificate for <c>https</c> is missing or can't be used, or a TLS option would not protect its URLs.
     /// </exception>
-    public Listeners(VigilServerOptions options)
+    public Listeners(VigilServerOptions options, Action<Exception>? onProblem = null)
     {
-        _http = options.Http;
+        (_http, _onProblem) = (options.Http, onProblem);
         Clients = Parse("--listen-client-urls", options.ClientUrls);
         Http = Parse("--listen-client-http-urls", options.Http.ListenClientHttpUrls);
         Metrics = Parse("--listen-metrics-urls", options.Http.ListenMetricsUrls);
         Peers = options.DataDir is null ? [] : Parse("--listen-peer-urls", options.Cluster.PeerUrls);
         if (Peers.Select(peer => peer.IsSecure).Distinct().Count() > 1)
         {
-            throw new StartException(
+            Reject(
                 $"--listen-peer-urls mixes http and https, {string.Join(", ", options.Cluster.PeerUrls)}: a peer"
                 + " rejected over https could still connect over http; use https for all");
         }
 
         CheckProtection(options.Tls, "--", [.. Clients, .. Http], Metrics);
         CheckProtection(options.Cluster.Tls, "--peer-", Peers, []);
-        _clientTls = TlsOf(options.Tls, "--", [.. Clients, .. Http, .. Metrics]);
-        _peerTls = TlsOf(options.Cluster.Tls, "--peer-", Peers);
+        _clientTls = Try(() => TlsOf(options.Tls, "--", [.. Clients, .. Http, .. Metrics]));
+        _peerTls = Try(() => TlsOf(options.Cluster.Tls, "--peer-", Peers));
         Warnings = [.. WarningsOf(options)];
     }
 
@@ -130,32 +133,44 @@ internal sealed class Listeners
         }
     }
 
-    private static ListenUrl[] Parse(string flag, IReadOnlyList<string> urls) =>
-        [.. urls.Select(url => ListenUrl.Parse(flag, url))];
+    private ListenUrl[] Parse(string flag, IReadOnlyList<string> urls) =>
+        [.. urls.Select(url => Try(() => ListenUrl.Parse(flag, url))).OfType<ListenUrl>()];
+
+    private T? Try<T>(Func<T?> read)
+        where T : class
+    {
+        try
+        {
+            return read();
+        }
+        catch (Exception problem) when (_onProblem is not null && problem is StartException or ListenException)
+        {
+            _onProblem(problem);
+            return null;
+        }
+    }
+
+    private void Reject(string problem) => Try<object>(() => throw new StartException(problem));
 
     /// <summary>Rejects TLS options that would not protect the URLs that they are for.</summary>
     /// <param name="tls">The options for clients or for peers.</param>
     /// <param name="flags">The prefix of their flags.</param>
     /// <param name="data">The URLs that give access to the data.</param>
     /// <param name="metrics">The URLs for probes, which can't present a certificate.</param>
-    private static void CheckProtection(
+    private void CheckProtection(
         TlsOptions? tls, string flags, IReadOnlyList<ListenUrl> data, IReadOnlyList<ListenUrl> metrics)
     {
-        if (data.FirstOrDefault(static url => !url.IsSecure) is not { } plain)
-        {
-            return;
-        }
-
+        var unencrypted = data.Where(static url => !url.IsSecure).ToList();
         if (tls is { RestrictsCallers: true })
         {
-            throw new StartException(
-                $"{plain.Flag} has {plain.Url}, where callers need no certificate, although the TLS settings require"
-                + $" one: use {(plain.SocketPath is null ? "https" : "unixs")} for this URL, or remove the URL");
+            unencrypted.ForEach(url => Reject(
+                $"{url.Flag} has {url.Url}, where callers need no certificate, although the TLS settings require"
+                + $" one: use {(url.SocketPath is null ? "https" : "unixs")} for this URL, or remove the URL"));
         }
-
-        if (tls is { HasCertificate: true } && !data.Concat(metrics).Any(static url => url.IsSecure))
+        else if (tls is { HasCertificate: true } && unencrypted is [var plain, ..]
+            && !data.Concat(metrics).Any(static url => url.IsSecure))
         {
-            throw new StartException(
+            Reject(
                 $"{plain.Flag} has only unencrypted URLs, such as {plain.Url}: use https, or omit {flags}cert-file,"
                 + $" {flags}key-file and {flags}auto-tls");
         }

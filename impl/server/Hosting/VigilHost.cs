@@ -74,6 +74,14 @@ public sealed class VigilHost : IAsyncDisposable
     public static Task<VigilHost> StartForTestAsync(CancellationToken cancellationToken = default) => StartAsync(
         new VigilServerOptions { InMemory = true, ListenClientUrls = ["http://127.0.0.1:0"] }, cancellationToken);
 
+    /// <summary>Lists all problems that a start would find before it opens a port or the data directory.</summary>
+    internal static List<string> FindProblems(VigilServerOptions options)
+    {
+        List<string> problems = [.. new VigilServerOptionsValidator().Validate(null, options).Failures ?? []];
+        _ = new Listeners(options, problem => problems.Add(problem.Message));
+        return problems;
+    }
+
     private static async Task<VigilHost> BeginAsync(VigilServerOptions options, CancellationToken cancellationToken)
     {
         if (new VigilServerOptionsValidator().Validate(null, options) is { Failed: true } invalid)
@@ -171,7 +179,7 @@ public sealed class VigilHost : IAsyncDisposable
             .Configure<MemoryPlan>(static (sockets, memory) => sockets.MaxReadBufferSize = memory.WindowBytes);
         builder.Services.AddSingleton<IConnectionListenerFactory>(
             static provider => provider.GetRequiredService<Http1Listener>());
-        builder.Services.AddSingleton(Options.Create(options));
+        builder.Services.AddSingleton(Options.Create(options)).AddSingleton(listeners);
         options.Logging?.Invoke(builder.Logging);
 
         // Errors and cancellations of single calls are reported to the client, not logged here.

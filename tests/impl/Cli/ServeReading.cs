@@ -18,6 +18,7 @@ internal static class ServeReading
         var serve = new Command(ServeCommand.Name);
         syntax.AddTo(serve);
         var settings = ServeSettings.Read(serve, Split(line, ' '), Parse(variables ?? ""));
+        settings.Problems.ThrowIfAny();
         var parsed = VigilCommand.Parse(serve, [.. settings.Words]);
         Xunit.Assert.Empty(parsed.Errors);
         return (syntax.Read(parsed), settings.Warnings);

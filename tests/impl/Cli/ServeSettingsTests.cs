@@ -47,6 +47,11 @@ public sealed class ServeSettingsTests : IDisposable
     [InlineData("ETCD_TRUSTED_CA_FLIE=a", "ETCD_TRUSTED_CA_FILE")]
     [InlineData("etcd_client_cert_auth=true", "ETCD_CLIENT_CERT_AUTH")]
     [InlineData("ETCD_PEER_CRLFILE=a", "ETCD_PEER_CRL_FILE")]
+    [InlineData("ETCD_PEER_CA_FILE=a", "ETCD_PEER_TRUSTED_CA_FILE")]
+    [InlineData("ETCD_CLIENT_CA_FILE=a", "ETCD_TRUSTED_CA_FILE")]
+    [InlineData("ETCD_CA_FILE=a", "ETCD_TRUSTED_CA_FILE")]
+    [InlineData("ETCD_PEER_CA_FILE=a\nETCD_PEER_TRUSTED_CA_FILE=a", null)]
+    [InlineData("ETCD_CA_CERT_FILE=a\nETCD_CACERT=a\nETCD_CFG_FILE=a\nETCD_PID_FILE=a", null)]
     [InlineData("ETCD_CERTFILE=a\nETCD_CERT_FILE=a", null)]
     [InlineData("ETCD_SERVICE_HOST=a\nETCD_PORT=1\nETCD_CONF_FILE=a\nETCD_NMAE=a", null)]
     public void A_misspelled_variable_does_not_drop_a_protection(string variables, string? meant)
@@ -242,6 +247,42 @@ public sealed class ServeSettingsTests : IDisposable
         (code, _, errors) = await FlagTests.RunAsync("serve", "--snapshot-count", "x");
         Assert.Equal(2, code);
         Assert.StartsWith("Error: invalid argument \"x\" for \"--snapshot-count\" flag: it is not a number", errors);
+    }
+
+    [Fact]
+    public void An_unknown_variable_does_not_keep_the_version_from_being_printed() =>
+        Assert.Single(ServeReading.Of("--version", "ETCD_PEER_CA_FILE=a").Warnings);
+
+    [Fact]
+    public async Task All_problems_of_a_configuration_file_are_listed_at_once()
+    {
+        var file = Write(
+            """
+            nmae: a
+            wal-dir: wal
+            snapshot-count: many
+            log-level: loud
+            enable-pprof: perhaps
+            listen-client-urls: http://127.0.0.1:0,http://[::1]:0,ftp://127.0.0.1:0
+            listen-peer-urls: http://127.0.0.1:0
+            client-transport-security:
+              ca-file: ca.pem
+              trusted-ca-file: ca.pem
+            peer-transport-security:
+              trusted-ca-file: ca.pem
+            """);
+        string[] causes =
+        [
+            "line 1: unknown key nmae", "line 9: unknown key ca-file", "perhaps", "--wal-dir (line 2", "many", "loud",
+            "ftp://", "--listen-client-urls has http://127.0.0.1:0", "has http://[::1]:0", "--listen-peer-urls has",
+        ];
+
+        var (code, _, errors) = await FlagTests.RunAsync("serve", "--config-file", file);
+
+        var lines = errors.TrimEnd().Split('\n');
+        Assert.Equal((ExitCodes.BadFlag, $"Error: the configuration has {causes.Length} problems:"), (code, lines[0]));
+        Assert.All(causes.Zip(lines[1..]), one => Assert.Contains(one.First, one.Second, StringComparison.Ordinal));
+        Assert.All(lines[1..], line => Assert.Matches(@"line \d|listen on ftp", line));
     }
 
     private string Write(string yaml)
