@@ -87,7 +87,8 @@ public sealed class DistributedQueue(Session session, string name)
             }
             catch
             {
-                hold.HasFailed = true;
+                // After a cancellation, any exception can be its result.
+                hold.HasFailed = !either.IsCancellationRequested;
                 throw;
             }
         }

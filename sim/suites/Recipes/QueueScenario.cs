@@ -133,19 +133,24 @@ internal sealed class QueueScenario(SimWorld world, VigilCluster cluster) : IRec
         }
     }
 
-    /// <summary>Cancels a consumer during its work. The item must keep its place.</summary>
+    /// <summary>Cancels a consumer during its work. The item must keep its place, whatever the work throws.</summary>
     private async Task AbandonNextAsync(DistributedQueue queue)
     {
         using var abandoned = new CancellationTokenSource();
+
+        // Some libraries, such as gRPC, have their own exception for a cancellation.
+        var own = world.Choose("reports the cancellation", 2) == 0 ? null : new InvalidDataException();
         var processing = queue.ProcessNextAsync(
             (_, token) =>
             {
                 abandoned.Cancel();
-                return Task.FromCanceled(token);
+                return own is null ? Task.FromCanceled(token) : Task.FromException(own);
             },
             abandoned.Token);
         await Task.WhenAny(processing);
-        world.Check(processing.IsCanceled, $"The call of a canceled consumer is {processing.Status}.");
+        world.Check(
+            own is null ? processing.IsCanceled : processing.Exception?.InnerException == own,
+            $"The call of a canceled consumer is {processing.Status}.");
     }
 
     private async Task AddAsync(RecipeWorker worker, Session session)
