@@ -1,7 +1,7 @@
 using Vigil.Core;
 using Vigil.Embedded;
 using Vigil.Server.Hosting;
-using Vigil.Tests.Impl.Migration;
+using Vigil.Sim.Audit;
 using Vigil.Tests.Support;
 using Xunit;
 
@@ -60,7 +60,8 @@ public sealed class EtcdStoreTests : RemoteStoreContract
 {
     protected override async Task<(IAsyncDisposable Server, string Url)> StartServerAsync()
     {
-        var etcd = await EtcdMember.StartAsync("--bcrypt-cost=4");
-        return (etcd, etcd.Url);
+        var program = ServerProgram.Etcd(Tool.PathOf(Tool.Etcd)).WithFlags(["--bcrypt-cost=4"]);
+        var etcd = await Fleet.StartAsync(FleetOptions.Temporary(program, members: 1));
+        return (etcd, etcd.Urls[0]);
     }
 }
