@@ -31,8 +31,9 @@ internal sealed class Problems
 
         if (_all is [var first, ..])
         {
+            var lines = _all.Select(static one => $"\n- {one.Message}");
             throw new CliException(
-                $"the configuration has {_all.Count} problems:{string.Concat(_all.Select(one => $"\n- {one.Message}"))}",
+                $"the configuration has {_all.Count} problems:{string.Concat(lines)}",
                 _all.Exists(static one => one.ExitCode == ExitCodes.BadFlag) ? ExitCodes.BadFlag : first.ExitCode);
         }
     }

@@ -14,7 +14,7 @@ public sealed class StoreTests
 {
     private const string Overlapped = "Another task ran during the call.";
 
-    private static readonly SimulationOptions Options = new() { Executions = 100 };
+    private static readonly SimulationOptions Options = new() { Executions = 100, ShrinkExecutionsMax = 0 };
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
     /// <summary>A call of each asynchronous method, on a store with the key <c>k</c> and a lease.</summary>
@@ -52,7 +52,7 @@ public sealed class StoreTests
     [MemberData(nameof(Methods))]
     public void Other_tasks_can_run_during_each_call(string method)
     {
-        var result = Simulation.Search(Options, async world =>
+        var result = CoyoteSimulation.Search(Options, async world =>
         {
             await using var store = VigilStore.CreateInMemory();
             await store.PutAsync("k", "v");
@@ -86,7 +86,7 @@ public sealed class StoreTests
     [Fact]
     public void A_cache_that_is_filled_with_a_stale_value_is_found()
     {
-        var result = Simulation.Search(Options, async world =>
+        var result = CoyoteSimulation.Search(Options, async world =>
         {
             await using var store = VigilStore.CreateInMemory();
             string? cached = null;
@@ -105,19 +105,21 @@ public sealed class StoreTests
 
     [Fact]
     public void A_durable_store_keeps_its_acknowledged_writes_in_power_cuts() =>
-        Simulation.Search(Options, world => WriteDuringPowerCutsAsync(world, acknowledgesEarly: false)).ThrowIfFailed();
+        CoyoteSimulation.Search(Options, world => WriteDuringPowerCutsAsync(world, acknowledgesEarly: false))
+            .ThrowIfFailed();
 
     [Fact]
     public void A_write_that_the_service_acknowledges_too_early_is_lost()
     {
-        var result = Simulation.Search(Options, world => WriteDuringPowerCutsAsync(world, acknowledgesEarly: true));
+        var result = CoyoteSimulation.Search(
+            Options, world => WriteDuringPowerCutsAsync(world, acknowledgesEarly: true));
 
         Assert.Equal("An acknowledged write is gone.", result.Failure?.Message);
     }
 
     [Fact]
     public void Leases_expire_in_virtual_time_and_an_invariant_can_read_the_store() =>
-        Simulation.Search(Options, async world =>
+        CoyoteSimulation.Search(Options, async world =>
         {
             using var store = VigilStore.CreateInMemory();
             var lease = await store.GrantLeaseAsync(TimeSpan.FromHours(1));
@@ -132,7 +134,7 @@ public sealed class StoreTests
     [Fact]
     public void Directories_are_separate_locked_and_not_on_the_real_disk()
     {
-        Simulation.Search(Options with { Executions = 3 }, async _ =>
+        CoyoteSimulation.Search(Options with { Executions = 3 }, async _ =>
         {
             var readOnly = new VigilStoreOptions { ReadOnly = true };
             await using var store = await VigilStore.OpenAsync("simulated");
@@ -156,7 +158,7 @@ public sealed class StoreTests
 
     [Fact]
     public void A_store_on_a_full_disk_rejects_puts_until_there_is_space() =>
-        Simulation.Search(Options with { Executions = 3 }, async world =>
+        CoyoteSimulation.Search(Options with { Executions = 3 }, async world =>
         {
             VigilStore? store = null;
             var machine = world.Start("service", async _ => store = await VigilStore.OpenAsync("data"));
