@@ -77,7 +77,7 @@ internal static partial class CommandLine
             return OfVigil(arguments, isUsage);
         }
 
-        if (words is ["add", "package", var package])
+        if (words is ["add", .., "package", var package])
         {
             return Sources.Paths().Any(path => Path.GetFileName(path) == $"{package}.csproj")
                 ? null
@@ -85,6 +85,13 @@ internal static partial class CommandLine
         }
 
         if (words is ["nuget", "add", "source", _] or ["new", "web" or "console" or "xunit"] or ["run", "--urls", _])
+        {
+            return null;
+        }
+
+        // The test project of a tutorial is outside the repository. .ci/programs runs these commands.
+        if (words is ["new", "xunit", "-o", "../tests"] or ["add", "../tests", "reference", "."]
+            or ["test", "../tests"])
         {
             return null;
         }
