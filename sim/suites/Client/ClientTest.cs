@@ -84,11 +84,12 @@ internal sealed class ClientTest
             owned: [connection]);
         _servers.History.Change([0, 1], deletes: false);
         _servers.History.Change([2], deletes: false);
+        pacing.OnWatch = request => CheckStart(request, options);
         var users = StartUsers(client, options, pacing);
         var trouble = new ServerFaults(_kind, _servers, _network, _world.Test, _process, _silent, Below);
         await trouble.RunAsync();
         await users;
-        await CheckWatchesAsync(client, options);
+        await CheckWatchesAsync(client, options, pacing);
         _servers.Heal();
         await _process.Spawn("progress", () => CheckEarlyProgressAsync(client));
         var left = new ClientLeakCheck(client, _process, _servers, _world.Test, Below, Fail);
@@ -157,7 +158,20 @@ internal sealed class ClientTest
         };
     }
 
-    private async Task CheckWatchesAsync(VigilClient client, VigilClientOptions options)
+    /// <summary>Checks that a server watch needs no history that its users have passed.</summary>
+    /// <remarks>etcd reads every change to any key from the start revision on.</remarks>
+    private void CheckStart(Api.WatchCreateRequest request, VigilClientOptions options)
+    {
+        // A shared watch can be behind all its users, after the one that began it has left.
+        var mayBeBehind = options.MergeWatches && _watches.Count > 1;
+        var position = _watches.Where(user => user.Key == request.Key).Min(static user => (long?)user.Position);
+        if (!mayBeBehind && request.StartRevision > 0 && request.StartRevision < position)
+        {
+            Fail($"a watch resumes at revision {request.StartRevision}, but its user needs nothing before {position}");
+        }
+    }
+
+    private async Task CheckWatchesAsync(VigilClient client, VigilClientOptions options, Pacing pacing)
     {
         await Task.Delay(Healed, _world.Clock);
         _servers.History.Change(Enumerable.Range(0, FakeHistory.Keys), deletes: true);
@@ -181,6 +195,8 @@ internal sealed class ClientTest
             Fail("a watch read key-value pairs at its start, though it needs only the revision");
         }
 
+        // The later watches belong to no user.
+        pacing.OnWatch = null;
         await CheckFastReaderAsync(client, options);
         _watches.ForEach(watch => watch.Cancel());
         await Task.Delay(Soon, _world.Clock);

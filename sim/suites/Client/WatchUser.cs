@@ -27,6 +27,12 @@ internal sealed class WatchUser(
     /// <summary>Whether the watch may need to read the range itself.</summary>
     public bool MayRead { get; private set; }
 
+    /// <summary>The first watched key; null until the user has chosen it.</summary>
+    public Google.Protobuf.ByteString? Key { get; private set; }
+
+    /// <summary>A revision below which the user needs no history, because it has received everything.</summary>
+    public long Position { get; private set; }
+
     /// <summary>Whether the watch has ended.</summary>
     public bool IsOver { get; private set; }
 
@@ -44,6 +50,7 @@ internal sealed class WatchUser(
             CursorStore = below("keeps", 4) == 3 ? _positions : null,
             CursorName = "user",
         };
+        Key = options.Key;
         MayRead = options.SnapshotFirst || options.FromLastRevision || options.Resync;
         var cursor = new CursorCheck(request, servers.History.Model, fail);
         try
@@ -51,6 +58,7 @@ internal sealed class WatchUser(
             do
             {
                 var saved = (await LoadPositionAsync())?.NextRevision;
+                Position = Math.Min(Position, saved ?? 0);
                 cursor.Begin(saved, servers.History.Revision);
                 var resumed = saved is { } from ? _checker?.ResumeFrom(from) : null;
                 _checker = new LibraryWatchChecker(resumed ?? request, servers.History.Model, startsNow: false);
@@ -206,6 +214,9 @@ internal sealed class WatchUser(
         }
 
         Verify(checker => checker.Check(response.ToModel().From(EventSource.Writes)));
+        Position = response.IsProgressNotify ? response.Header.Revision + 1
+            : response.Events is [.., var last] ? last.Kv.ModRevision + 1
+            : Position;
     }
 
     private void Verify(Action<LibraryWatchChecker> check)

@@ -69,7 +69,11 @@ internal sealed class PacedInvoker(CallInvoker server, Pacing pacing) : CallInvo
 
         public Task WriteAsync(T message, CancellationToken cancellationToken)
         {
-            pacing.WatchesOpened += message is Api.WatchRequest { CreateRequest: not null } ? 1 : 0;
+            if (message is Api.WatchRequest { CreateRequest: { } create })
+            {
+                pacing.WatchBegins(create);
+            }
+
             return requests.WriteAsync(message, cancellationToken);
         }
     }

@@ -30,10 +30,20 @@ internal sealed class Pacing(SimProcess client, VigilClientOptions options, int 
     public int RenewalStreams => _renewals.Count;
 
     /// <summary>The number of watches that were requested from servers.</summary>
-    public int WatchesOpened { get; set; }
+    public int WatchesOpened { get; private set; }
+
+    /// <summary>Called for each watch that is requested from a server.</summary>
+    public Action<Api.WatchCreateRequest>? OnWatch { get; set; }
 
     /// <summary>The number of transactions whose last permitted attempt has failed.</summary>
     public int ExhaustedTransactions { get; private set; }
+
+    /// <summary>Records that a watch is requested from a server.</summary>
+    public void WatchBegins(Api.WatchCreateRequest request)
+    {
+        WatchesOpened++;
+        OnWatch?.Invoke(request);
+    }
 
     /// <summary>Records that a stream begins.</summary>
     /// <param name="method">The name of the gRPC method.</param>
