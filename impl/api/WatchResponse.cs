@@ -16,6 +16,9 @@ public sealed partial class WatchResponse
     public bool IsProgressNotify =>
         Events.Count == 0 && !Created && !Canceled && CompactRevision == 0 && Snapshot is null;
 
+    /// <summary>Whether this is requested progress from a server that can send it ahead of earlier events.</summary>
+    internal bool MayOvertakeEvents { get; set; }
+
     /// <summary>The client's position after this response. This assembly can't name its type.</summary>
     internal object? ClientPosition { get; set; }
 }

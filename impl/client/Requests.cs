@@ -188,7 +188,12 @@ internal sealed class Requests(
     /// </summary>
     private int? PauseAfter(int attempt) => attempt % endpoints.Count != 0 ? null : attempt / endpoints.Count;
 
-    /// <summary>Without a limit of attempts, the first round that has the longest pause repeats.</summary>
+    /// <summary>Numbers the next attempt. Without a limit of attempts, the number only selects the pause.</summary>
+    /// <remarks>
+    /// Each round tries every endpoint once. When the pause has stopped growing, all further rounds are alike, so the
+    /// number returns to the start of the round. It then can't overflow, and a request that is retried forever has
+    /// finitely many states, which an exhaustive check of the client needs.
+    /// </remarks>
     private int NextAttempt(int attempt) => options.AttemptsMax == int.MaxValue && PauseAfter(attempt) is { } failures
         ? ((backoff.Count(failures) - 1) * endpoints.Count) + 1
         : attempt + 1;

@@ -31,11 +31,25 @@ internal sealed class ObservedLink(SimEtcd etcd, EtcdApp app) : Interceptor
 
     public int WatchEvents { get; private set; }
 
+    /// <summary>Makes the member report a version of etcd.</summary>
+    public void ReportVersion(string version) => OnResponse = response =>
+    {
+        if (response is StatusResponse status)
+        {
+            (status.Version, status.StorageVersion) = (version, "");
+        }
+
+        return Task.CompletedTask;
+    };
+
     /// <summary>Runs a test as the only client of a server that has etcd's watches.</summary>
-    public static async Task RunAsync(SimEtcd etcd, Func<ObservedLink, Task> test)
+    public static Task RunAsync(SimEtcd etcd, Func<ObservedLink, Task> test) => RunAsync(etcd, Weakness.None, test);
+
+    /// <summary>Runs a test against a server that has further behaviors of etcd.</summary>
+    public static async Task RunAsync(SimEtcd etcd, Weakness further, Func<ObservedLink, Task> test)
     {
         var hasEnded = false;
-        _ = new WeakEtcd(etcd.World, etcd.World.Network, Weakness.Watches | Weakness.NoRangeStream);
+        _ = new WeakEtcd(etcd.World, etcd.World.Network, Weakness.Watches | Weakness.NoRangeStream | further);
         etcd.StartClient("app", async app =>
         {
             await test(new ObservedLink(etcd, app));

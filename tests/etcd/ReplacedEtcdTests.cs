@@ -53,4 +53,56 @@ public sealed class ReplacedEtcdTests
             async () => await client.WatchAsync(options, token).FirstAsync(token));
         Assert.Contains("it has replaced revision", reset.Message, StringComparison.Ordinal);
     }
+
+    /// <summary>The watch has seen no key, and the stores differ only in its quiet revisions.</summary>
+    [Theory]
+    [InlineData(Tool.Etcd)]
+    [InlineData(Tool.NewerEtcd)]
+    public async Task The_watched_keys_reveal_a_change_in_quiet_revisions(string program)
+    {
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        var token = timeout.Token;
+        await using var fleet = await Fleet.StartAsync(
+            FleetOptions.Temporary(ServerProgram.Etcd(Tool.PathOf(program)), members: 1), token);
+        await using var client = VigilChannel.Connect(fleet.Urls[0]);
+        string[] prefixes = ["kept/", "put/", "deleted/"];
+        var cursors = new MemoryCursorStore();
+
+        await WriteAsync(changes: false);
+        foreach (var prefix in prefixes)
+        {
+            var watch = client.Watch(OptionsOf(prefix), token);
+            await watch.RequestProgressAsync();
+            await cursors.SaveAsync(prefix, (await watch.FirstAsync(token)).Position!, token);
+        }
+
+        await fleet.KillAsync(0);
+        Directory.Delete(fleet.Processes[0].Place.Data, recursive: true);
+        await fleet.RestartAsync(0);
+        await WriteAsync(changes: true);
+        await client.CompactAsync(7, token);
+        await client.PutAsync("kept/b", "", token);
+
+        Assert.Single((await ResumeAsync("kept/")).Events);
+        await Assert.ThrowsAsync<StoreResetException>(() => ResumeAsync("put/"));
+        await Assert.ThrowsAsync<StoreResetException>(() => ResumeAsync("deleted/"));
+
+        static ClientWatchOptions OptionsOf(string prefix) =>
+            ClientWatchOptions.For(KeySelector.Prefix(prefix)) with { StartRevision = 5 };
+
+        async Task<Api.WatchResponse> ResumeAsync(string prefix) => await client
+            .WatchAsync(OptionsOf(prefix) with { CursorStore = cursors, CursorName = prefix }, token).FirstAsync(token);
+
+        // Writes the revisions 2 to 9.
+        async Task WriteAsync(bool changes)
+        {
+            foreach (var key in (string[])["kept/a", "put/a", "deleted/a", changes ? "put/a" : "x", "x", "x"])
+            {
+                await client.PutAsync(key, "", token);
+            }
+
+            await (changes ? client.DeleteAsync("deleted/a", token) : (Task)client.PutAsync("x", "", token));
+            await client.PutAsync("x", "", token);
+        }
+    }
 }

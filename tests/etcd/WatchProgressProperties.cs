@@ -1,4 +1,3 @@
-using Vigil.Api;
 using Vigil.Client;
 using Vigil.Sim.Etcd;
 using Xunit;
@@ -69,17 +68,8 @@ public sealed class WatchProgressProperties
     public Task Progress_that_overtakes_events_causes_no_gap_in_a_watch_that_did_not_ask(SimEtcd etcd) =>
         ObservedLink.RunAsync(etcd, async link =>
         {
-            var version = link.Choose("version", "3.3.27", "3.4.24", "3.5.7", "unknown");
+            link.ReportVersion(link.Choose("version", "3.3.27", "3.4.24", "3.5.7", "unknown"));
             link.Withholds = static response => response.Events.Count > 0;
-            link.OnResponse = response =>
-            {
-                if (response is StatusResponse status)
-                {
-                    (status.Version, status.StorageVersion) = (version, "");
-                }
-
-                return Task.CompletedTask;
-            };
             await using var client = link.Connect();
             var first = client.WatchAsync(Quiet).FirstAsync().AsTask();
             var asking = client.Watch(ClientWatchOptions.For("another"));

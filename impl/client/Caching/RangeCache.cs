@@ -13,7 +13,7 @@ namespace Vigil.Client.Caching;
 /// </para>
 /// <para>
 /// The cache can lag behind the store. To see a particular write, pass its revision to <see cref="WaitForAsync"/>. With
-/// etcd versions before 3.4.25 and 3.5.8, that wait can complete too early, because the server can report progress
+/// etcd versions before 3.4.25 and 3.5.8, that wait can read the range again, because the server can report progress
 /// ahead of events (etcd issue 15220).
 /// </para>
 /// <para>
@@ -55,6 +55,7 @@ public sealed class RangeCache : IAsyncDisposable, IWatchHealth
             SnapshotFirst = true,
             Resync = true,
             ProgressNotify = true,
+            NeedsExactProgress = true,
             Health = this,
         };
         _watch = client.Watch(options, _ending.Token);

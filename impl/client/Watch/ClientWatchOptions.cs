@@ -148,6 +148,9 @@ public sealed record ClientWatchOptions
     /// <summary>Is notified of interruptions; null for no notifications.</summary>
     internal IWatchHealth? Health { get; init; }
 
+    /// <summary>Whether <see cref="Resync"/> also replaces progress that may have overtaken events.</summary>
+    internal bool NeedsExactProgress { get; init; }
+
     /// <summary>What is known about the store to which the start revision refers.</summary>
     internal StoreMark Origin { get; init; }
 

@@ -61,7 +61,7 @@ internal sealed class ConsumerFeed(
             var responses = source.ReadAllAsync(cancellationToken).GetAsyncEnumerator(cancellationToken);
             try
             {
-                while (await (options.Resync ? MoveNextAsync(responses) : responses.MoveNextAsync()))
+                while (await (options.Resync ? MoveNextAsync(source, responses) : responses.MoveNextAsync()))
                 {
                     if (responses.Current.Created)
                     {
@@ -95,8 +95,7 @@ internal sealed class ConsumerFeed(
                 yield break;
             }
 
-            // The watch must survive unreachable servers here too, as it survives broken streams.
-            var snapshot = await ReadSnapshotAsync(waitsForServer: true, cancellationToken);
+            var snapshot = await ReadAgainAsync(source.Store, cancellationToken);
             start = snapshot.Header.Revision + 1;
             _origin = StoreMark.OfFirst(snapshot);
             yield return WithPosition(snapshot, start.Value, _origin);
@@ -120,18 +119,46 @@ internal sealed class ConsumerFeed(
         return source;
     }
 
-    /// <returns>False if history was compacted or reset, and a snapshot must replace it.</returns>
-    private async ValueTask<bool> MoveNextAsync(IAsyncEnumerator<WatchResponse> responses)
+    /// <returns>False if a snapshot must replace history that is compacted, reset or possibly overtaken.</returns>
+    private async ValueTask<bool> MoveNextAsync(IWatchSource source, IAsyncEnumerator<WatchResponse> responses)
     {
         try
         {
-            return await responses.MoveNextAsync();
+            var next = source.Next;
+            if (!await responses.MoveNextAsync())
+            {
+                return false;
+            }
+
+            if (options.NeedsExactProgress && responses.Current.MayOvertakeEvents && source.Next > next)
+            {
+                // The snapshot is at least as new, so it answers the same requests.
+                _progress.Answer(responses.Current);
+                options.Health?.Interrupted(cause: null);
+                return false;
+            }
+
+            return true;
         }
         catch (WatchCompactedException gone) when (options.Resync)
         {
             options.Health?.Interrupted(gone);
             return false;
         }
+    }
+
+    /// <summary>Reads the snapshot that replaces a source. Like a watch, it survives unreachable servers.</summary>
+    private async Task<WatchResponse> ReadAgainAsync(StoreMark replaced, CancellationToken cancellationToken)
+    {
+        var response = await ReadSnapshotAsync(waitsForServer: true, cancellationToken);
+        if (options.NeedsExactProgress && response.Snapshot is { } range && replaced.FindReset(range) is { } reset)
+        {
+            // The source may have ended before this reset. The consumer expects a read that follows the report.
+            options.Health?.Interrupted(reset);
+            return await ReadSnapshotAsync(waitsForServer: true, cancellationToken);
+        }
+
+        return response;
     }
 
     private async Task<WatchResponse> ReadSnapshotAsync(bool waitsForServer, CancellationToken cancellationToken)

@@ -24,6 +24,7 @@ internal sealed class ResponseBuffer(VigilClientOptions bounds)
         {
             // The newer revision answers the requests for both responses.
             (unread.Header, unread.WatchId) = (response.Header, Math.Min(unread.WatchId, response.WatchId));
+            unread.MayOvertakeEvents |= response.MayOvertakeEvents;
             return true;
         }
 

@@ -24,9 +24,6 @@ internal sealed class ResumingWatch(
     /// <summary>The number of consecutive streams that broke before the watch was created.</summary>
     private int _failures;
 
-    /// <summary>The revisions that the server watch reads again, to prove that they still have no event.</summary>
-    private (long From, long Until) _quiet;
-
     public long Next => _cursor.Next;
 
     public StoreMark Store { get; private set; } = options.Origin;
@@ -39,7 +36,14 @@ internal sealed class ResumingWatch(
         {
             while (!cancellationToken.IsCancellationRequested)
             {
-                if (await ReadAsync(cancellationToken) is { } response && ShouldDeliver(response))
+                if (await ReadAsync(cancellationToken) is not { } response)
+                {
+                    continue;
+                }
+
+                ThrowIfEnded(response);
+                var isNews = response.Created ? RecordCreation(response) : Advance(response);
+                if (isNews)
                 {
                     yield return response;
                 }
@@ -62,7 +66,7 @@ internal sealed class ResumingWatch(
         try
         {
             var watch = _watch ??= await streams.OpenAsync(
-                endpoint, PrepareRequest(), options.RequireLeader, _isAlone, cancellationToken);
+                endpoint, options.ToRequest(Next).CreateRequest, options.RequireLeader, _isAlone, cancellationToken);
             if (await watch.ReadAsync() is { } response)
             {
                 if (response is { Created: true, Canceled: false })
@@ -110,19 +114,12 @@ internal sealed class ResumingWatch(
         return null;
     }
 
-    private WatchCreateRequest PrepareRequest()
-    {
-        _quiet = Store.QuietFrom > 0 ? (Store.QuietFrom, _cursor.Next) : default;
-        return options.ToRequest(Store.QuietFrom > 0 ? Store.QuietFrom : _cursor.Next).CreateRequest;
-    }
-
     /// <summary>This member may have just failed a probe, so the interruption lasts until it passes one.</summary>
     private async ValueTask VerifyMemberAsync(WatchOnStream watch, CancellationToken cancellationToken)
     {
         if (options.RequireLeader && _failures > 0)
         {
-            await watch.Stream.Progress.ReadRevisionAsync(
-                watch, isLinearizable: true, isCheck: false, cancellationToken);
+            await watch.Stream.Progress.ReadRevisionAsync(watch, isLinearizable: true, cancellationToken);
         }
     }
 
@@ -130,12 +127,12 @@ internal sealed class ResumingWatch(
     /// <exception cref="StoreResetException">The store was reset.</exception>
     private async ValueTask VerifyStoreAsync(ResponseHeader created, CancellationToken cancellationToken)
     {
-        var present = await Store.VerifyAsync(
-            created,
-            options.Range.Key,
-            probe => readAnyway(probe, cancellationToken),
-            mayLackLeader: !options.RequireLeader);
+        var mayLackLeader = !options.RequireLeader;
+        var present = await Store.VerifyAsync(created, options.Range.Key, ReadKeysAsync, mayLackLeader);
+        await Store.VerifyQuietAsync(present, options, Next, ReadKeysAsync, mayLackLeader);
         Store = _cursor.Next == 0 ? StoreMark.Of(created) : Store.ContinuedIn(present, _cursor.Next);
+
+        Task<RangeResponse> ReadKeysAsync(RangeRequest request) => readAnyway(request, cancellationToken);
     }
 
     private void Close()
@@ -163,51 +160,46 @@ internal sealed class ResumingWatch(
         observer?.Reconnected(_failures, fromRevision);
     }
 
-    private bool ShouldDeliver(WatchResponse response)
+    private static void ThrowIfEnded(WatchResponse response)
     {
-        if (response.Canceled && response.CompactRevision > _quiet.From && response.CompactRevision <= _quiet.Until)
-        {
-            // The watch needs none of the compacted revisions, so it checks only the remaining ones.
-            observer?.Leaving("revisions that it only checks again are compacted");
-            Store = Store with { QuietFrom = response.CompactRevision };
-            Close();
-            _cursor.Resume();
-            return false;
-        }
-
         if (response.Canceled)
         {
             throw response.CompactRevision > 0
                 ? new WatchCompactedException(response)
                 : new WatchCanceledException(response);
         }
+    }
 
-        if (!response.Created)
-        {
-            if (response.Events is [{ Kv.ModRevision: var first }, ..] && first >= _quiet.From && first < _quiet.Until)
-            {
-                throw new StoreResetException(response.Header, $"it has replaced revision {first}");
-            }
+    /// <summary>Moves the position past events or progress.</summary>
+    /// <returns>False if the consumer has had all of it.</returns>
+    private bool Advance(WatchResponse response)
+    {
+        _progress.Answer(response);
+        var next = _cursor.Next;
+        var isNews = _cursor.Deliver(response, observer);
+        Store = isNews ? Store.After(response, next) : Store;
+        return isNews;
+    }
 
-            _progress.Answer(response);
-            var next = _cursor.Next;
-            var isNews = _cursor.Deliver(response, observer);
-            Store = isNews ? Store.After(response, next) : Store;
-            return isNews;
-        }
-
-        if (_cursor.Next == 0 && options.Start?.Take() is { } start && !start.Equals(response.Header))
-        {
-            // A later call has overtaken the creation, so the watch starts again from the revision before that call.
-            observer?.Leaving("a later call has overtaken its creation");
-            (response.Header, Store) = (start, StoreMark.Of(start));
-            Close();
-        }
-
+    /// <returns>Whether the consumer waits for this confirmation.</returns>
+    private bool RecordCreation(WatchResponse created)
+    {
+        RestartIfOvertaken(created);
         var isOwed = _owesCreation;
         _owesCreation = false;
         _failures = 0;
-        _cursor.Created(response.Header.Revision);
+        _cursor.Created(created.Header.Revision);
         return isOwed;
+    }
+
+    /// <summary>If a later call has overtaken the creation, starts again from the revision before that call.</summary>
+    private void RestartIfOvertaken(WatchResponse created)
+    {
+        if (_cursor.Next == 0 && options.Start?.Take() is { } start && !start.Equals(created.Header))
+        {
+            observer?.Leaving("a later call has overtaken its creation");
+            (created.Header, Store) = (start, StoreMark.Of(start));
+            Close();
+        }
     }
 }

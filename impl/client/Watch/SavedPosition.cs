@@ -27,17 +27,11 @@ internal sealed class SavedPosition(IWatchCursorStore cursors, string name)
     public async ValueTask<WatchPosition?> LoadAsync(long startRevision, CancellationToken cancellationToken)
     {
         _last = await cursors.LoadAsync(name, cancellationToken);
-        return _last switch
-        {
-            // Any other position follows a revision that has existed.
-            { NextRevision: var next and > 0 } when _last.Store == default && next != startRevision =>
-                _last with { Store = new StoreMark(ClusterId: 0, next - 1) },
 
-            // Format 2 doesn't say where the quiet revisions begin, but they follow the key.
-            { Scope: 0, Store: { Key.Revision: var seen } store } when seen + 1 < _last.NextRevision =>
-                _last with { Store = store with { QuietFrom = seen + 1 } },
-            _ => _last,
-        };
+        // Any other position follows a revision that has existed.
+        return _last is { NextRevision: var next and > 0 } && _last.Store == default && next != startRevision
+            ? _last with { Store = new StoreMark(ClusterId: 0, next - 1) }
+            : _last;
     }
 
     /// <summary>Checks whether a watch can continue from a position. Otherwise, it needs a snapshot.</summary>

@@ -9,15 +9,16 @@ namespace Vigil.Client;
 /// </summary>
 /// <remarks>
 /// Vigil names its history by epochs, so one read decides whether the history contains the revision. etcd has no such
-/// name. There, the mark has the highest revision that the store has reported, and a key that the watch has seen.
+/// name. There, the mark has the highest revision that the store has reported, a key that the watch has seen, and the
+/// start of its <see cref="QuietRevisions"/>.
 /// </remarks>
 /// <param name="ClusterId">The store's cluster ID; 0 if it is unknown.</param>
 /// <param name="Revision">A revision that the store has reached; 0 if none is known.</param>
 /// <param name="Epoch">The epoch of that revision, or a later epoch of its history; 0 if it has no name.</param>
 /// <param name="Key">The key that was delivered last; null if there is none, or if the epoch makes it needless.</param>
 /// <param name="QuietFrom">
-/// The first revision that the watch has passed without an event since its last one. A store that has an event between
-/// that revision and the position was reset. 0 if there is no such revision, or if the epoch makes it needless.
+/// The first revision that the watch has passed since its last event. 0 if there is no such revision, or if the epoch
+/// makes it needless.
 /// </param>
 internal readonly record struct StoreMark(
     ulong ClusterId, long Revision, long Epoch = 0, SeenKey? Key = null, long QuietFrom = 0)
@@ -63,6 +64,13 @@ internal readonly record struct StoreMark(
     /// <summary>Removes a key that is outside a range, because the user might not be allowed to read it.</summary>
     public StoreMark Within(KeySelector range) =>
         Key is null || range.Contains(Key.Key) ? this : this with { Key = null };
+
+    /// <summary>Whether a store that contains this mark also contains the position of another watch.</summary>
+    /// <param name="next">The position of this mark's watch, which has all events of the other watch.</param>
+    /// <param name="other">The other watch's mark when it began to receive the responses of this one.</param>
+    /// <param name="otherNext">The other watch's position.</param>
+    public bool Covers(long next, StoreMark other, long otherNext) =>
+        otherNext <= next && (other.QuietFrom == 0 || other.QuietFrom >= (QuietFrom > 0 ? QuietFrom : next));
 
     /// <summary>Makes a read ask whether the store's history contains this mark.</summary>
     public RangeRequest AskIn(RangeRequest read)
@@ -115,16 +123,43 @@ internal readonly record struct StoreMark(
                 return header;
             }
 
-            if (mayLackLeader && await ReadAsync(key, ReadLocallyAsync) is (var present, Reset: null))
+            if (mayLackLeader && await ReadAsync(key, Locally(read)) is (var present, Reset: null))
             {
                 return present;
             }
         }
 
         return await VerifyAsync(key, read);
-
-        Task<RangeResponse> ReadLocallyAsync(RangeRequest request) => read(new(request) { Serializable = true });
     }
+
+    /// <summary>Checks that the store has no event in the revisions that a watch has passed without one.</summary>
+    /// <param name="present">A header of the present store.</param>
+    /// <param name="watch">The options of the watch.</param>
+    /// <param name="next">The first revision that the watch has not passed.</param>
+    /// <param name="read">Sends a read.</param>
+    /// <param name="mayLackLeader">Whether to avoid linearizable reads, unless they must confirm a reset.</param>
+    /// <exception cref="StoreResetException">The store was reset.</exception>
+    public async ValueTask VerifyQuietAsync(
+        ResponseHeader present,
+        ClientWatchOptions watch,
+        long next,
+        Func<RangeRequest, Task<RangeResponse>> read,
+        bool mayLackLeader = false)
+    {
+        if (QuietFrom == 0)
+        {
+            return;
+        }
+
+        var quiet = new QuietRevisions(watch, QuietFrom, next - 1);
+        if (!(mayLackLeader && await quiet.MayBeInStoreAsync(Locally(read))) && !await quiet.MayBeInStoreAsync(read))
+        {
+            throw new StoreResetException(present, $"it has replaced revisions {QuietFrom} to {next - 1}");
+        }
+    }
+
+    private static Func<RangeRequest, Task<RangeResponse>> Locally(Func<RangeRequest, Task<RangeResponse>> read) =>
+        request => read(new(request) { Serializable = true });
 
     /// <summary>The mark of a watch that a response has advanced through a revision.</summary>
     private StoreMark At(long revision, ResponseHeader header) => header.Epoch == 0

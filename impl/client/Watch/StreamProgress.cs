@@ -59,14 +59,12 @@ internal sealed class StreamProgress(MultiplexedStream stream, WatchStreamPool s
         while (true)
         {
             await LongTimers.DelayAsync(streams.Options.WatchCheckInterval, streams.Time, closed);
-            var present = await ReadRevisionAsync(watch: null, stream.RequiresLeader, isCheck: true, closed);
-            var isOrdered = _isOrdered ?? await streams.OrdersProgressAsync(stream.Endpoint, closed);
+            var present = await ReadRevisionAsync(watch: null, stream.RequiresLeader, closed);
+            await LearnOrderAsync(closed);
             lock (streams.Gate)
             {
-                _isOrdered = isOrdered;
-
                 // Responses to a stream that nobody reads would pile up on the server.
-                if (present is not null && isOrdered is true && stream.Readers > 0)
+                if (present is not null && _isOrdered is true && stream.Readers > 0)
                 {
                     AdvanceAll(present);
                 }
@@ -77,12 +75,11 @@ internal sealed class StreamProgress(MultiplexedStream stream, WatchStreamPool s
     /// <summary>Reads the member's revision.</summary>
     /// <param name="watch">The watch whose key to read; null for the newest watch.</param>
     /// <param name="isLinearizable">Whether the read also checks that the member is up to date.</param>
-    /// <param name="isCheck">Whether the read belongs to the periodic check, for which no consumer waits.</param>
     /// <param name="cancellationToken">Cancels the read.</param>
     /// <returns>Null if the read shows nothing about the member.</returns>
     /// <exception cref="RpcException">The member has failed.</exception>
     public async Task<ResponseHeader?> ReadRevisionAsync(
-        WatchOnStream? watch, bool isLinearizable, bool isCheck, CancellationToken cancellationToken)
+        WatchOnStream? watch, bool isLinearizable, CancellationToken cancellationToken)
     {
         ByteString key;
         lock (streams.Gate)
@@ -94,7 +91,7 @@ internal sealed class StreamProgress(MultiplexedStream stream, WatchStreamPool s
 
         try
         {
-            var present = await streams.ProbeAsync(stream.Endpoint, key, isLinearizable, isCheck, cancellationToken);
+            var present = await streams.ProbeAsync(stream.Endpoint, key, isLinearizable, cancellationToken);
             lock (streams.Gate)
             {
                 stream.MemberRevision = Math.Max(stream.MemberRevision, present?.Revision ?? 0);
@@ -155,15 +152,38 @@ internal sealed class StreamProgress(MultiplexedStream stream, WatchStreamPool s
         }
     }
 
+    /// <summary>Asks whether the member orders its progress, unless that is known.</summary>
+    private async Task LearnOrderAsync(CancellationToken closed)
+    {
+        lock (streams.Gate)
+        {
+            if (_isOrdered is not null)
+            {
+                return;
+            }
+        }
+
+        var isOrdered = await streams.OrdersProgressAsync(stream.Endpoint, closed);
+        lock (streams.Gate)
+        {
+            _isOrdered ??= isOrdered;
+        }
+    }
+
     private async Task AnswerAsync(CancellationToken closed)
     {
         while (TakeWaiting() is ({ Count: > 0 } requests, var isLinearizable))
         {
-            var present = await ReadRevisionAsync(requests[^1].Watch, isLinearizable, isCheck: false, closed);
+            var present = await ReadRevisionAsync(requests[^1].Watch, isLinearizable, closed);
             for (var failures = 1; present is null; failures = streams.CountFailure(failures))
             {
                 await streams.PauseAsync(failures, closed);
-                present = await ReadRevisionAsync(watch: null, isLinearizable, isCheck: false, closed);
+                present = await ReadRevisionAsync(watch: null, isLinearizable, closed);
+            }
+
+            if (present.Epoch == 0)
+            {
+                await LearnOrderAsync(closed);
             }
 
             lock (streams.Gate)
@@ -244,7 +264,8 @@ internal sealed class StreamProgress(MultiplexedStream stream, WatchStreamPool s
         var canShare = watch is { QuietChecks: 2, IsAwaited: true } && !streams.IsShared(stream);
         var id = watch.OwedRevision > 0 ? MultiplexedStream.AllWatches : watch.Id ?? 0;
         watch.OwedRevision = header.Revision >= watch.OwedRevision ? 0 : watch.OwedRevision;
-        stream.Offer(watch, new WatchResponse { Header = header, WatchId = id });
+        var mayOvertake = header.Epoch == 0 && _isOrdered is not true;
+        stream.Offer(watch, new WatchResponse { Header = header, WatchId = id, MayOvertakeEvents = mayOvertake });
         if (canShare)
         {
             stream.Remove(watch, WatchOnStreamEnd.Moved);

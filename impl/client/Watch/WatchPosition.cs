@@ -60,6 +60,13 @@ public sealed record WatchPosition
                 mark with { Key = seen },
             _ => null,
         };
+
+        // Format 2 doesn't say where the quiet revisions begin, but they follow the key.
+        if (scope == 0 && store?.Key?.Revision + 1 is { } afterKey && afterKey < ParseNumber(fields[0]))
+        {
+            quietFrom = afterKey;
+        }
+
         position = (store, quietFrom, scope) is ({ } named, { } from, { } keys) && ParseNumber(fields[0]) is { } next
             ? new(next) { Store = named with { QuietFrom = from }, Scope = keys }
             : null;

@@ -13,9 +13,6 @@ internal sealed class WatchStreamPool(
     TimeProvider time,
     Backoff backoff)
 {
-    /// <summary>The metadata key that tells the periodic check of a stream from the calls of the program.</summary>
-    public const string CheckKey = "vigil-watch-check";
-
     /// <summary>The streams that accept further watches.</summary>
     private readonly List<MultiplexedStream> _shared = [];
 
@@ -79,14 +76,13 @@ internal sealed class WatchStreamPool(
     /// <returns>Null after a rejection, such as for an expired token or an overload.</returns>
     /// <exception cref="RpcException">The member is unavailable, or did not respond in time.</exception>
     public async Task<ResponseHeader?> ProbeAsync(
-        Endpoint endpoint, ByteString key, bool isLinearizable, bool isCheck, CancellationToken cancellationToken)
+        Endpoint endpoint, ByteString key, bool isLinearizable, CancellationToken cancellationToken)
     {
         var probe = StoreMark.Probe(key);
         probe.Serializable = !isLinearizable;
         try
         {
-            var response = await CallAsync(
-                endpoint, isCheck, call => endpoint.Kv.RangeAsync(probe, call), cancellationToken);
+            var response = await CallAsync(endpoint, call => endpoint.Kv.RangeAsync(probe, call), cancellationToken);
             return response.Header;
         }
         catch (RpcException e) when (headers.HasExpired(e) || !IsInterruption(e))
@@ -104,7 +100,7 @@ internal sealed class WatchStreamPool(
         try
         {
             var status = await CallAsync(
-                endpoint, isCheck: true, call => endpoint.Maintenance.StatusAsync(new(), call), cancellationToken);
+                endpoint, call => endpoint.Maintenance.StatusAsync(new(), call), cancellationToken);
             return status.StorageVersion.Length > 0
                 || (Version.TryParse(status.Version.Split('-', '+')[0], out var version)
                     && version >= (version.Minor == 4 ? new Version(3, 4, 25) : new Version(3, 5, 8)));
@@ -143,14 +139,13 @@ internal sealed class WatchStreamPool(
 
     /// <summary>Makes one attempt on one member.</summary>
     private async Task<T> CallAsync<T>(
-        Endpoint endpoint, bool isCheck, Func<CallOptions, AsyncUnaryCall<T>> send, CancellationToken cancellationToken)
+        Endpoint endpoint, Func<CallOptions, AsyncUnaryCall<T>> send, CancellationToken cancellationToken)
     {
         using var timeout = LongTimers.CancelAfter(options.RequestTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
             var metadata = await headers.GetAsync(endpoint, either.Token);
-            metadata = isCheck ? [.. metadata ?? [], new(CheckKey, "true")] : metadata;
             using var call = send(new CallOptions(metadata, cancellationToken: either.Token));
             return await call.ResponseAsync;
         }

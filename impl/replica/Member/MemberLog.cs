@@ -30,6 +30,9 @@ internal sealed record MemberLog(LogStore Storage, Recovered Recovered, IPeerCon
     /// <inheritdoc cref="NodeParts.OnForged"/>
     public Action<string, bool>? OnForged { get; init; }
 
+    /// <inheritdoc cref="NodeParts.Ticker"/>
+    public IRaftTicker Ticker { get; init; } = new SteadyTicker();
+
     /// <inheritdoc cref="NodeParts.Observer"/>
     public INodeObserver? Observer { get; init; }
 }

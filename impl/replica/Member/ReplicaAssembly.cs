@@ -62,6 +62,7 @@ internal class ReplicaAssembly : IDisposable
                 Observer = log.Observer,
                 Memory = seams.Memory,
                 Time = seams.Time,
+                Ticker = log.Ticker,
                 Entropy = seams.Entropy,
                 Spawner = seams.Spawner,
                 OnFault = seams.OnFault,

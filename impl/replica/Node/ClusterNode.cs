@@ -99,6 +99,7 @@ internal sealed class ClusterNode : ICluster
         _loop = new NodeLoop(options, parts.Time)
         {
             Raft = _raft,
+            Ticker = parts.Ticker,
             PeerAdmission = new PeerAdmission(_raft, _machine, new LogConflicts(_raft, _machine, options, parts.Time)),
             Refusals = _refusals,
             Storage = parts.Storage,

@@ -31,6 +31,8 @@ internal sealed class NodeLoop
 
     public required RaftNode Raft { get; init; }
 
+    public required IRaftTicker Ticker { get; init; }
+
     public required PeerAdmission PeerAdmission { get; init; }
 
     public required PeerRefusals Refusals { get; init; }
@@ -281,11 +283,7 @@ internal sealed class NodeLoop
     private void Count(int ticks)
     {
         _ticks += ticks;
-        if (Raft.IsTransferring || _options.IsQuiescent?.Invoke() != true)
-        {
-            TickRaft(ticks);
-        }
-
+        TickRaft(Ticker.Count(Raft, ticks));
         Reads.Retry(_ticks);
         Leadership.Tick(_ticks);
         AbsentAlarms.Tick(_ticks);
@@ -303,7 +301,7 @@ internal sealed class NodeLoop
     /// </remarks>
     private void TickRaft(int ticks)
     {
-        var raftTicks = Raft.HasJustResetTimer ? 1 : ticks;
+        var raftTicks = Raft.HasJustResetTimer ? Math.Min(1, ticks) : ticks;
         for (var i = 0; i < raftTicks; i++)
         {
             Raft.Tick();

@@ -109,11 +109,6 @@ internal sealed record NodeOptions
     /// <summary>The newest log format version that this build supports; tests set others.</summary>
     internal int Version { get; init; } = Versions.Known;
 
-    /// <summary>
-    /// Returns whether Raft skips a tick, because a simulation knows that the members agree; null outside simulations.
-    /// </summary>
-    internal Func<bool>? IsQuiescent { get; init; }
-
     /// <summary>The bytes of WAL or of values after which a small store takes a snapshot.</summary>
     /// <remarks>The WAL then grows with the store, up to <see cref="SnapshotAfterBytes"/>. Null to disable.</remarks>
     public long? MinSnapshotBytes { get; init; }

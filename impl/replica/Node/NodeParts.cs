@@ -58,6 +58,9 @@ internal sealed record NodeParts
     /// <summary>The node's clock; only monotonic time matters.</summary>
     public required TimeProvider Time { get; init; }
 
+    /// <summary>Turns the ticks of the node's timer into Raft's ticks.</summary>
+    public required IRaftTicker Ticker { get; init; }
+
     /// <summary>Dates the times of an embedded store's leases; null on a server.</summary>
     public LeaseClock? LeaseClock { get; init; }
 

@@ -5,7 +5,6 @@ using Grpc.Core;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
-using Vigil.Client;
 using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.Etcd;
@@ -19,8 +18,8 @@ internal sealed class ForwardedCall(HttpContext http, Connection connection) : I
     /// <summary>etcd's default limit for a request, with its allowance for gRPC.</summary>
     private const int MaxMessageBytes = 2 * 1024 * 1024;
 
-    /// <summary>The metadata that etcd or the search reads.</summary>
-    private static readonly string[] MetadataKeys = ["hasleader", "token", "authorization", WatchStreamPool.CheckKey];
+    /// <summary>The metadata that etcd reads.</summary>
+    private static readonly string[] MetadataKeys = ["hasleader", "token", "authorization"];
 
     private readonly Exchange _call = connection.Open(http.Request.Path.Value ?? "", MetadataOf(http.Request));
     private TaskCompletionSource<Frame> _next = new();

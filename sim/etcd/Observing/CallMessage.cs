@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
 using Google.Protobuf;
 using Vigil.Api;
-using Vigil.Client;
 using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.Etcd;
@@ -39,8 +38,11 @@ internal sealed partial record CallMessage(
     public int Step { get; init; }
 
     /// <summary>Whether this is a message of Vigil.Client's periodic check, which the program doesn't see.</summary>
-    public bool IsOfWatchCheck =>
-        Moment != MessageMoment.InHandler && Call.Headers.Get(WatchStreamPool.CheckKey) is not null;
+    public bool IsOfWatchCheck
+    {
+        get => field && Moment != MessageMoment.InHandler;
+        init;
+    }
 
     /// <summary>Whether the response to a read or to the creation of a watch is about to depart.</summary>
     public bool IsAnswerWithoutEffect => Moment == MessageMoment.BeforeResponse && EtcdMessages.OnlyReads(Call.Method)

@@ -137,14 +137,16 @@ internal sealed class CallObserver
             Record(Situation.ReachedLaggingMember);
         }
 
+        var isCheck = false;
         if (call.Method == EtcdMessages.WatchMethod)
         {
             client.Streams.RemoveAll(static stream => stream.IsClosed);
-            client.Streams.Add(new WatchObserver(this, _servers.History, client, call));
+            client.Streams.Add(new WatchObserver(this, _servers.History, client, call, _world.Scheduler.Now));
         }
         else
         {
-            ObserveRequest(client, call);
+            ObserveRequest(client, call, onRequest: request => isCheck = client.Streams.Exists(
+                stream => stream.Member == call.ServerName && stream.Check.Record(request, _world.Scheduler.Now)));
         }
 
         Frame? request = null;
@@ -174,7 +176,7 @@ internal sealed class CallObserver
 
             if (request is { } sent)
             {
-                OnMessage?.Invoke(new CallMessage(client, call, moment, sent, frame));
+                OnMessage?.Invoke(new CallMessage(client, call, moment, sent, frame) { IsOfWatchCheck = isCheck });
             }
         }
     }
@@ -201,12 +203,17 @@ internal sealed class CallObserver
         }
     }
 
-    private void ObserveRequest(ClientView client, Exchange call)
+    private void ObserveRequest(ClientView client, Exchange call, Action<IMessage?> onRequest)
     {
         IMessage? request = null;
         call.Requests.OnSent = frame =>
         {
-            request ??= EtcdMessages.Decode(call.Method, isRequest: true, frame);
+            if (request is null)
+            {
+                request = EtcdMessages.Decode(call.Method, isRequest: true, frame);
+                onRequest(request);
+            }
+
             Expectations.Use(EtcdMessages.RangesOf(request));
             Times.AddTtl((request as LeaseGrantRequest)?.TTL ?? 0);
         };

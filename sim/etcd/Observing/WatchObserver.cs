@@ -17,14 +17,17 @@ internal sealed class WatchObserver
     private bool _hasEnded;
 
     /// <summary>Begins to observe a call.</summary>
-    public WatchObserver(CallObserver calls, StoreHistory history, ClientView client, Exchange call)
+    public WatchObserver(CallObserver calls, StoreHistory history, ClientView client, Exchange call, TimeSpan now)
     {
         (_calls, _history, _client, _call) = (calls, history, client, call);
+        Check = new PeriodicCheck(now, key => HasWatches && _watches.Values.Any(watch => watch.Range.Contains(key)));
         call.Requests.OnSent = OnRequest;
         call.Responses.OnDelivered += OnResponse;
     }
 
     public string Member => _call.ServerName;
+
+    public PeriodicCheck Check { get; }
 
     public bool IsClosed => _hasEnded || _call.Responses.IsClosed;
 

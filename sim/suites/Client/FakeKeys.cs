@@ -8,7 +8,7 @@ internal sealed class FakeKeys(FakeHistory history, ResponseFaults trouble) : KV
 {
     private readonly SortedDictionary<string, int> _puts = new(StringComparer.Ordinal);
 
-    /// <summary>How often the pairs of a range were read, not counting single keys and counts.</summary>
+    /// <summary>How often the pairs of a range were read, not counting single keys, counts and lists of keys.</summary>
     public int PairsRead { get; private set; }
 
     /// <summary>How often a write with this value arrived.</summary>
@@ -27,7 +27,7 @@ internal sealed class FakeKeys(FakeHistory history, ResponseFaults trouble) : KV
                 : pairs.OrderBy(static pair => pair.ModRevision);
         }
 
-        PairsRead += request.RangeEnd.IsEmpty || request.CountOnly ? 0 : 1;
+        PairsRead += request.RangeEnd.IsEmpty || request.CountOnly || request.KeysOnly ? 0 : 1;
         var response = new RangeResponse
         {
             Header = new ResponseHeader { Revision = history.Revision },

@@ -10,7 +10,7 @@ namespace Vigil.Sim.Suites;
 /// <summary>Tests watches on etcd whose positions have advanced only by progress when the server is replaced.</summary>
 /// <remarks>
 /// The new store has the same cluster ID and every key that the watches have seen. It passes their positions before
-/// they reach it, so only its events can reveal the reset.
+/// they reach it, so only its watched keys can reveal the reset.
 /// </remarks>
 internal sealed class QuietResetTest(SimWorld world, WorkloadRandom random)
 {
@@ -38,7 +38,6 @@ internal sealed class QuietResetTest(SimWorld world, WorkloadRandom random)
         await StartAsync(views, percent: 100);
         ChangeWatched(server.Store);
         var backup = new WatchableStore(server.Store.ReadSnapshot().Value);
-        var beforeQuiet = backup.CurrentRevision;
         var passed = WriteOthers(server.Store, 8);
         await world.Delay(ProgressTime);
 
@@ -50,12 +49,12 @@ internal sealed class QuietResetTest(SimWorld world, WorkloadRandom random)
         var isReset = random.Chance("resets", 70);
         var store = isReset ? backup : server.Store;
         server.Kill(isSilent: false);
-        ChangeWatched(store);
+        var firstDelete = ChangeWatched(store);
         WriteOthers(store, 10);
         if (random.Chance("compacts", 40))
         {
-            // After a reset, a later compaction could discard the only evidence.
-            _ = store.Compact(isReset ? beforeQuiet + 1 : passed + 1).Value;
+            // After a reset, a later compaction could discard the only evidence: the positions, or a deleted key.
+            _ = store.Compact(isReset ? firstDelete - 1 ?? passed : passed + 1).Value;
         }
 
         server.Restore(new WatchableStore(store.ReadSnapshot().Value));
@@ -82,15 +81,24 @@ internal sealed class QuietResetTest(SimWorld world, WorkloadRandom random)
         }
     }
 
-    private void ChangeWatched(WatchableStore store)
+    /// <returns>The revision of the first deletion; null if no key was deleted.</returns>
+    private long? ChangeWatched(WatchableStore store)
     {
+        long? firstDelete = null;
         foreach (var index in world.Repeat("change", random.Below("changes", 3)))
         {
             var key = random.OneOf("key", Keys);
-            _ = random.Chance("deletes", 30)
-                ? store.DeleteRange(new DeleteRangeOp(key)).Value.Revision
-                : store.Put(new PutOp(key, $"{store.CurrentRevision}.{index}")).Value.Revision;
+            if (!random.Chance("deletes", 30))
+            {
+                _ = store.Put(new PutOp(key, $"{store.CurrentRevision}.{index}")).Value;
+            }
+            else if (store.DeleteRange(new DeleteRangeOp(key)).Value is { Deleted: > 0 } deletion)
+            {
+                firstDelete ??= deletion.Revision;
+            }
         }
+
+        return firstDelete;
     }
 
     private static long WriteOthers(WatchableStore store, int count)

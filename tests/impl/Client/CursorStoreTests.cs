@@ -59,12 +59,8 @@ public sealed class CursorStoreTests : IDisposable
         Assert.Throws<JsonException>(() => JsonSerializer.Deserialize<WatchPosition>(json));
 
     [Fact]
-    public async Task The_quiet_revisions_of_a_position_of_format_2_follow_its_key()
-    {
-        var store = new MemoryCursorStore();
-        await store.SaveAsync("a", WatchPosition.Parse("21:1:20:0000000000000000:YQ:7:0badf00d"), default);
-        Assert.Equal(8, (await new SavedPosition(store, "a").LoadAsync(0, default))?.Store.QuietFrom);
-    }
+    public void The_quiet_revisions_of_a_position_of_format_2_follow_its_key() =>
+        Assert.Equal(8, WatchPosition.Parse("21:1:20:0000000000000000:YQ:7:0badf00d").Store.QuietFrom);
 
     /// <summary>Saved positions contain the digest.</summary>
     [Fact]

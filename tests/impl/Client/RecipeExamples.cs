@@ -35,11 +35,9 @@ public sealed class RecipeExamples
             await using var etcd = await Fleet.StartAsync(new FleetOptions(program, Members: 1, folder.FullName));
             (_url, _isRunning) = (etcd.Urls[0], true);
 
-            // Debian's etcd answers progress requests before it has delivered earlier events (#15220).
             foreach (var example in typeof(RecipeExamples).GetMethods()
                 .Where(method => method.IsDefined(typeof(FactAttribute)))
-                .Where(method => method.Name
-                    is not (nameof(All_recipes_work_with_etcd) or nameof(A_range_cache_follows_the_server))))
+                .Where(method => method.Name != nameof(All_recipes_work_with_etcd)))
             {
                 await (Task)(example.Invoke(this, null) ?? throw new InvalidOperationException(example.Name));
             }

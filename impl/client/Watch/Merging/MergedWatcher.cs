@@ -89,6 +89,7 @@ internal sealed class MergedWatcher(
     {
         options.Health?.Interrupted(cause: null);
         var present = await Store.VerifyAsync(options.Range.Key, request => probe(request, cancellationToken));
+        await Store.VerifyQuietAsync(present, options, Next, request => probe(request, cancellationToken));
         options.Health?.Connected();
         return present;
     }
@@ -169,9 +170,7 @@ internal sealed class MergedWatcher(
                 yield return response;
             }
 
-            // Only a later response proves that the quiet revisions still have no event.
-            var isVerified = !response.Created || Store.QuietFrom == 0;
-            if (isVerified && hub.TryJoin(options with { Origin = Store }, Next) is { } joined)
+            if (hub.TryJoin(options with { Origin = Store }, Next) is { } joined)
             {
                 Join(joined.Watch, joined.Subscription);
                 yield break;

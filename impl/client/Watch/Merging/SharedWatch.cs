@@ -81,17 +81,15 @@ internal sealed class SharedWatch : IWatchHealth
 
     /// <inheritdoc/>
     /// <remarks>
-    /// The server watch has verified only its own position. A consumer that is further ahead may have lost its position
-    /// in a reset, so it must verify that position on a server watch of its own. So must a consumer whose quiet
-    /// revisions begin before those that the server watch reads again.
+    /// The server watch has verified only its own mark. A consumer that this mark doesn't cover may have lost its
+    /// position in a reset, so it must verify that position on a server watch of its own.
     /// </remarks>
     public void Connected()
     {
-        var start = _source.Store.QuietFrom > 0 ? _source.Store.QuietFrom : Next;
         List<Subscription> unverified;
         lock (_gate)
         {
-            unverified = _subscriptions.FindAll(one => one.Next > Next || (one.QuietFrom > 0 && one.QuietFrom < start));
+            unverified = _subscriptions.FindAll(one => !_source.Store.Covers(Next, one.Origin, one.Next));
             unverified.ForEach(static subscription => subscription.IsOver = true);
             _subscriptions.RemoveAll(unverified.Contains);
         }

@@ -21,8 +21,8 @@ internal sealed class Subscription(ClientWatchOptions wanted, long from, VigilCl
     /// <summary>The header of the response that has last advanced <see cref="Next"/>; null if none has.</summary>
     public ResponseHeader? Header { get; private set; }
 
-    /// <summary>The consumer's <see cref="StoreMark.QuietFrom"/> when it joined.</summary>
-    public long QuietFrom => wanted.Origin.QuietFrom;
+    /// <summary>The consumer's mark when it joined.</summary>
+    public StoreMark Origin => wanted.Origin;
 
     /// <summary>See <see cref="ClientWatchOptions.Health"/>.</summary>
     public IWatchHealth? Health => wanted.Health;
@@ -89,7 +89,12 @@ internal sealed class Subscription(ClientWatchOptions wanted, long from, VigilCl
 
         (Next, Header) = (response.Header.Revision + 1, response.Header);
         Requests.RemoveAll(request => request.IsAnsweredBy(response.Header.Revision));
-        return _buffer.TryAdd(new WatchResponse { Header = response.Header, WatchId = response.WatchId });
+        return _buffer.TryAdd(new WatchResponse
+        {
+            Header = response.Header,
+            WatchId = response.WatchId,
+            MayOvertakeEvents = response.MayOvertakeEvents,
+        });
     }
 
     private WatchResponse Filter(WatchResponse response)

@@ -54,8 +54,7 @@ internal sealed class WatchHub(
     {
         lock (_gate)
         {
-            // A server watch must first read the caller's quiet revisions again.
-            if (wanted.Origin.QuietFrom == 0 && TryJoin(wanted, next) is { } joined)
+            if (TryJoin(wanted, next) is { } joined)
             {
                 return joined;
             }

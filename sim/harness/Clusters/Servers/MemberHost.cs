@@ -336,10 +336,7 @@ internal sealed class MemberHost : ServerHost
             (share, shortage) => Note(() => $"lacks memory for {share}: {shortage}"),
             heap);
         heap?.Account = memory;
-        var options = _plan.NodeOf(Name) with
-        {
-            IsQuiescent = _plan.Quiescence is { } quiescence ? () => quiescence.Includes(this) : null,
-        };
+        var options = _plan.NodeOf(Name);
         var assembly = new MemberAssembly(
             _plan.SeamsOf(process) with { Memory = memory },
             Identity,
@@ -352,6 +349,7 @@ internal sealed class MemberHost : ServerHost
                 IsClusterNew = isClusterNew,
                 ReadDisk = _plan.ReadDisk is { } read ? () => read(Name) : null,
                 Secret = _plan.Secret,
+                Ticker = _plan.Quiescence?.TickerOf(this) ?? new SteadyTicker(),
                 OnForged = _plan.OnForged,
                 Observer = new MemberNotes(
                     Identity.MemberId, Note, new(Name, process.Clock, _plan.Node.ElectionTimeout, _plan.OnBroken)),

@@ -1,3 +1,5 @@
+using Vigil.Raft;
+using Vigil.Replica;
 using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.Harness;
@@ -11,8 +13,11 @@ namespace Vigil.Sim.Harness;
 /// <param name="members">All members.</param>
 internal sealed class Quiescence(SimNetwork network, List<MemberHost> members)
 {
+    /// <summary>Creates a ticker that stops a member's Raft clock while the member agrees with its leader.</summary>
+    public IRaftTicker TickerOf(MemberHost member) => new Ticker(this, member);
+
     /// <summary>Whether a member belongs to a majority that agrees, while its leader reaches nobody else.</summary>
-    public bool Includes(MemberHost member)
+    private bool Includes(MemberHost member)
     {
         var leaderId = member.Node?.Status.Leader;
         if (members.Find(one => one.Identity.MemberId == leaderId) is not { Node: { } node } leader
@@ -46,4 +51,11 @@ internal sealed class Quiescence(SimNetwork network, List<MemberHost> members)
             && IsHealthy(LinkOf(leader, member)) && IsHealthy(LinkOf(member, leader)));
 
     private Link LinkOf(MemberHost from, MemberHost to) => network.LinkBetween(from.Name, to.Name);
+
+    private sealed class Ticker(Quiescence quiescence, MemberHost member) : IRaftTicker
+    {
+        /// <remarks>A transfer of leadership needs its time-out.</remarks>
+        public int Count(RaftNode raft, int elapsed) =>
+            !raft.IsTransferring && quiescence.Includes(member) ? 0 : elapsed;
+    }
 }
