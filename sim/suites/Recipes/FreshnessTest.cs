@@ -43,7 +43,9 @@ internal sealed class FreshnessTest
         _hasNamespace = _random.Chance("namespace", 50);
 
         // The other errors would reach the writer, which doesn't retry.
-        WeakEtcd.Start(world, Weakness.All & ~(Weakness.Overload | Weakness.UnknownOutcome)).FailsCallsOf = _ => true;
+        var weaknesses = Weakness.All & ~(Weakness.Overload | Weakness.UnknownOutcome);
+        weaknesses |= _random.Chance("old etcd", 30) ? Weakness.EarlyProgress : Weakness.None;
+        WeakEtcd.Start(world, weaknesses).FailsCallsOf = _ => true;
     }
 
     /// <summary>Runs one execution with any of the faults.</summary>

@@ -32,6 +32,11 @@ internal sealed class WeakCall(WeakEtcd etcd, SimProcess member, string client) 
             status.Version = "3.7.1";
         }
 
+        if (response is StatusResponse old && etcd.Has(Weakness.EarlyProgress))
+        {
+            (old.Version, old.StorageVersion) = ("3.4.23", "");
+        }
+
         etcd.RemoveHistory((IMessage)response);
         return error == Weakness.UnknownOutcome ? throw Unknown("raft: stopped") : (TResponse)response;
 

@@ -74,7 +74,7 @@ internal sealed class WeakEtcd
     /// <summary>Removes the fields that only Vigil sends, if this execution has that behavior.</summary>
     public void RemoveHistory(IMessage response)
     {
-        if (!Has(Weakness.NoHistory))
+        if (!Has(Weakness.NoHistory | Weakness.EarlyProgress))
         {
             return;
         }

@@ -70,7 +70,7 @@ internal sealed class WeakWatchStream(
         {
             OnCanceled(watch, response);
         }
-        else if (response.Events.Count == 0)
+        else if (response.Events.Count == 0 && (watch is not null || !etcd.Has(Weakness.EarlyProgress)))
         {
             SendBacklogs();
             var start = watch?.Start ?? _watches.Values.Max(static one => (long?)one.Start);
@@ -110,7 +110,7 @@ internal sealed class WeakWatchStream(
             return false;
         }
 
-        return request.ProgressRequest is null || !DropsProgress();
+        return request.ProgressRequest is null || etcd.Has(Weakness.EarlyProgress) || !DropsProgress();
     }
 
     private bool IsCompacted(long id) => _watches.GetValueOrDefault(id) is { IsCompacted: true };

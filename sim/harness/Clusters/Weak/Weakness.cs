@@ -45,6 +45,10 @@ internal enum Weakness
     /// <summary>Responses don't name their history, and reads don't verify a revision that was seen.</summary>
     NoHistory = 4096,
 
+    /// <summary>Requested progress overtakes a backlog, and the member reports etcd 3.4.23, which does so.</summary>
+    /// <remarks>This is a bug, which the properties of a watch reject. It isn't part of <see cref="All"/>.</remarks>
+    EarlyProgress = 8192,
+
     /// <summary>The temporary errors. Unlike the other behaviors, they are faults.</summary>
     Errors = DroppedProposals | Overload | UnknownOutcome | NotPrimary,
 
