@@ -103,7 +103,7 @@ internal sealed class ConsumerFeed(
         }
     }
 
-    public void RequestProgress() => _progress.Add(new ProgressRequest());
+    public void RequestProgress() => _progress.Add(new ProgressRequest { NeedsOrder = options.NeedsExactProgress });
 
     /// <summary>Each progress request gets a notification.</summary>
     private int CountDeliveries(WatchResponse response) =>
