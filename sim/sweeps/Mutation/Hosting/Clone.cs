@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Reflection;
 
 namespace Vigil.Sim.Sweeps;
 
@@ -17,6 +18,13 @@ internal sealed record Clone(string Root, string Configuration)
         return null;
     };
 
+    /// <summary>
+    /// The configuration as it was spelled for this build. It is an input of the compiler, so the folder's name in
+    /// lowercase would recompile every project.
+    /// </summary>
+    private string BuiltAs =>
+        typeof(Clone).Assembly.GetCustomAttribute<AssemblyConfigurationAttribute>()?.Configuration ?? Configuration;
+
     /// <summary>Returns the output folder of a project.</summary>
     public string OutputOf(string project) => Path.Combine(Root, "artifacts", "bin", project, Configuration);
 
@@ -24,7 +32,7 @@ internal sealed record Clone(string Root, string Configuration)
     /// <returns>The exit code and the standard output.</returns>
     public (int ExitCode, string Output) Run(params IEnumerable<string> arguments)
     {
-        var start = new ProcessStartInfo("dotnet", [.. arguments, "-c", Configuration, "--nologo", "-v", "q"])
+        var start = new ProcessStartInfo("dotnet", [.. arguments, "-c", BuiltAs, "--nologo", "-v", "q"])
         {
             WorkingDirectory = Root,
             RedirectStandardOutput = true,
