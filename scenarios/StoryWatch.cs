@@ -1,5 +1,6 @@
 using Vigil.Api;
 using Vigil.Client;
+using Vigil.Sim.Harness;
 
 namespace Vigil.Scenarios;
 
@@ -25,9 +26,10 @@ internal sealed class StoryWatch(string name, List<string> seen, bool isHeld) : 
 
     public async Task RunAsync(VigilClient client, ClientWatchOptions options)
     {
+        var reconnects = new ReconnectObserver(revision => seen.Add($"{name} reconnects  start_revision={revision}"));
         try
         {
-            await foreach (var response in client.WatchAsync(options, _stop.Token))
+            await foreach (var response in reconnects.Watch(client, options, _stop.Token))
             {
                 Add(response);
                 await WaitForTurnAsync();

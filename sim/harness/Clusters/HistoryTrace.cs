@@ -115,8 +115,16 @@ internal static class HistoryTrace
         WatchCompacted compacted => $"is canceled: compacted at revision {compacted.CompactRevision}",
         WatchCanceled canceled => $"is canceled: {canceled.Reason}",
         WatchClosed => "is stopped by its user",
-        WatchReconnected => "resumes on a new stream",
+        WatchReconnected resumed => DescribeResume(resumed.FromRevision),
         _ => item.ToString(),
+    };
+
+    /// <summary>Describes a reconnect, given its <see cref="WatchReconnected.FromRevision"/>.</summary>
+    internal static string DescribeResume(long? fromRevision) => fromRevision switch
+    {
+        null => "resumes on a new stream",
+        0 => "resumes on a new stream from the current revision",
+        _ => $"resumes on a new stream from revision {fromRevision}",
     };
 
     /// <summary>The options that a request's own text leaves out, in braces; empty when none is set.</summary>

@@ -118,7 +118,8 @@ internal sealed class HistoryRecorder(TimeProvider time, int serverDrift = 0)
     public void End() => _isOver = true;
 
     /// <summary>Records that the client opened a new stream. For the user it remains the same logical watch.</summary>
-    public void Reconnected(WatchRecord watch) => watch.Add(new WatchReconnected(Next(), Now));
+    public void Reconnected(WatchRecord watch, long? fromRevision = null) =>
+        watch.Add(new WatchReconnected(Next(), Now, fromRevision));
 
     /// <summary>Records that a watch's user received a snapshot of its range in place of compacted history.</summary>
     public void Snapshot(SnapshotRecord snapshot) => _snapshots.Add(snapshot);

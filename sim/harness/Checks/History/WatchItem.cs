@@ -57,4 +57,5 @@ internal sealed record WatchClosed(long Seq, TimeSpan At) : WatchItem(Seq, At);
 /// <summary>The client lost the stream and resumed on a new one, which its user does not notice.</summary>
 /// <param name="Seq">The sequence number in the history.</param>
 /// <param name="At">The virtual time.</param>
-internal sealed record WatchReconnected(long Seq, TimeSpan At) : WatchItem(Seq, At);
+/// <param name="FromRevision">The revision that it resumes from; 0 for the current one, and null if unknown.</param>
+internal sealed record WatchReconnected(long Seq, TimeSpan At, long? FromRevision) : WatchItem(Seq, At);

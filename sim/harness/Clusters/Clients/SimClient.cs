@@ -304,6 +304,9 @@ internal sealed class SimClient(
 
     private WatchConsumer StartWatch(WatchStep step)
     {
+        // A shared watch has several consumers, and reports its reconnects to none of them.
+        client.WatchObserver ??= new ReconnectObserver(revision =>
+            History.Note($"client {Number}", () => $"a shared watch {HistoryTrace.DescribeResume(revision)}"));
         var stop = new CancellationTokenSource();
         var consumer = new WatchConsumer(
             client, Number, step, ToRequest(step), History, () => _pauses.RestAsync(step), fail)

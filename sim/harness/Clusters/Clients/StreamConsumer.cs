@@ -223,7 +223,7 @@ internal sealed class StreamConsumer(
         var live = _live.ToLookup(one => IsCanceling(one.Key), static one => one.Value);
         List<StreamWatch> resumed = [.. live[false], .. pending[false]];
         live[true].Concat(pending[true]).ToList().ForEach(watch => history.Closed(watch.Record));
-        resumed.ForEach(watch => history.Reconnected(watch.Record));
+        resumed.ForEach(watch => history.Reconnected(watch.Record, watch.Next));
         _unsent.InsertRange(0, resumed.Select(static watch => (watch.Place, false, (StreamWatch?)watch)));
         _live.Clear();
         _owed = new(isOrdered: false);

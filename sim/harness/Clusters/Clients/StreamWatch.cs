@@ -27,7 +27,7 @@ internal sealed class StreamWatch(int place, WatchRecord record, ClientWatchOpti
     public long Start { get; private set; }
 
     /// <summary>The revision at which it would resume; 0 until a watch from now is created.</summary>
-    private long Next { get; set; } = options.StartRevision;
+    public long Next { get; private set; } = options.StartRevision;
 
     /// <summary>Returns the request that starts or resumes it.</summary>
     public Api.WatchRequest ToRequest() => options.ToRequest(Next);

@@ -149,7 +149,7 @@ internal sealed class WatchConsumer(
 
         Pacing?.Reconnects(attempt, hasHeld: _responses > _responsesBeforeBreak);
         _responsesBeforeBreak = _responses;
-        history.Reconnected(_record);
+        history.Reconnected(_record, fromRevision);
     }
 
     public void Disbelieved(long headerRevision, IReadOnlyList<Event> events) =>

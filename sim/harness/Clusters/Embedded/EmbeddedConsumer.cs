@@ -91,7 +91,7 @@ internal sealed class EmbeddedConsumer(
         }
         else
         {
-            history.Reconnected(_record);
+            history.Reconnected(_record, options.StartRevision);
         }
 
         if (options == StoreWatchOptions.For(options.Range) && _record.Id % 2 == 0)
