@@ -1,32 +1,42 @@
-// All writes take effect in one order, which is the order of their revisions. A request that starts after another
-// request has ended comes later in that order. A read shows exactly the writes up to its revision.
-
+using FsCheck;
+using FsCheck.Fluent;
 using Vigil.Properties.Sequential;
 using Vigil.Properties.Support;
 using Vigil.Sim.Harness;
-using Xunit;
+using Vigil.Tests.Support;
 
 namespace Vigil.Properties;
 
-/// <summary>Checks the <see cref="LinearizableGuarantee"/> in each test of <see cref="GuaranteeTests"/>.</summary>
-public sealed class LinearizableRevisions : GuaranteeTests
+/// <summary>
+/// All writes take effect in one order, which is the order of their revisions. A request that starts after another
+/// request has ended comes later in that order. A read shows exactly the writes up to its revision.
+/// </summary>
+public sealed class LinearizableRevisions : OnEverySystem
 {
-    private protected override Guarantee Guarantee => new LinearizableGuarantee();
+    private static Gen<ScriptStep> Step => Gen.Frequency(
+        (4, Steps.Exchange), (3, Steps.Get), (2, Steps.Txn), (1, Steps.DeleteRange), (1, Steps.WatchFromNow));
 
-    private protected override StepWeights Weights => new(Requests: 6, Watches: 1, Compactions: 2);
+    private static Gen<FaultStep> Fault =>
+        Gen.OneOf(Faults.Disconnect, Faults.Restart, Faults.LostResponses, Faults.Pause);
 
-    [Fact]
-    [Trait("Category", "Slow")]
-    public Task Catches_a_read_of_the_revision_before() =>
-        SeededBug.MustBeCaughtAsync("StaleRange", Under_Coyote, "LinearizableRevisions", maxSteps: 3);
+    /// <summary>Clients read, write and compare the same keys, and some responses are lost.</summary>
+    private protected override Gen<Case> Cases =>
+        from first in Gen.Elements(Steps.Exchange, Steps.Exchange, Step) // Most cases begin with racing puts.
+        from clients in first.FollowedBy(Step.GrowingList(2, 8)).Between(2, 3)
+        from faults in Fault.GrowingList(0, 5)
+        from latencies in Gen.Elements(1, 1, 4)
+        select new Case(clients, faults, Worlds.Usual with { Latencies = latencies });
 
-    [Fact]
-    [Trait("Category", "Slow")]
-    public Task Catches_a_write_that_bypasses_the_WAL() => SeededBug.MustBeCaughtAsync(
-        "BypassWal", Embedded_on_disk, "LinearizableRevisions", maxSteps: 6);
+    private protected override StepWeights SequentialSteps => new(Requests: 6, Watches: 1, Compactions: 2);
 
-    [Fact]
-    [Trait("Category", "Long")]
-    public Task Catches_a_member_that_serves_stale_reads() => SeededBug.MustBeCaughtAsync(
-        "ReadWithoutIndex", On_three_members_in_a_long_search, "LinearizableRevisions", maxSteps: 12);
+    [SeededProperty(MaxTest = 800)]
+    public Property Under_Coyote() => Prop.ForAll(
+        Cases.WithVariations().WithShrinking(),
+        test => Holds(test.Simulate(Schedulers.Coyote, schedules: 2)));
+
+    private protected override Property Holds(Executions executions) => executions
+        .Check(new LinearizableGuarantee())
+        .CheckAgainstModel()
+        .Require("puts overlapped", history => history.HasOverlappingPuts, percent: 50, inClusters: 10)
+        .Require("a response was lost", history => history.HasLostResponse, percent: 25);
 }

@@ -48,10 +48,8 @@ public sealed class ClusterProperties(ITestOutputHelper output)
     public static Property Members_agree_during_membership_changes() => AllLawsHold(ClusterWorkloads.MemberChanges);
 
     private static Property AllLawsHold(Gen<Workload> workloads) => Prop.ForAll(
-        Arb.From(
-            workloads.Zip(Case.Seeds, (workload, seed) => new Case(workload, Strategy.Random, seed, Schedules)),
-            Case.Shrink),
-        test => test.Run().KeepAllLaws());
+        workloads.Select(workload => new Case(workload)).WithShrinking(),
+        test => test.Simulate([Strategy.Random], Schedules).CheckAgainstModel());
 
     private void CheckSweep(int executions, Strategy strategy) => LawAsserts.CheckSweep(
         SuiteCatalog.Clusters,

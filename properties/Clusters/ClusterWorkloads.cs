@@ -9,7 +9,7 @@ namespace Vigil.Properties.Clusters;
 internal static class ClusterWorkloads
 {
     private static readonly Gen<Workload> Any =
-        Case.Generate(static choices => WorkloadProfile.OfCluster(3, 5).Draw(choices));
+        Combinators.Drawn(static random => WorkloadProfile.OfCluster(3, 5).Draw(random.Choices));
 
     /// <summary>The leader fails or moves during watched writes.</summary>
     public static Gen<Workload> LeaderChanges { get; } = Any.Select(static workload => workload with

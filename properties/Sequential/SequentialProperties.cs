@@ -48,7 +48,7 @@ internal static class SequentialProperties
     });
 
     private static Arbitrary<SequentialCase> Cases(Func<WorkloadRandom, SequentialCase> generate) =>
-        Case.Generate(choices => generate(new WorkloadRandom(choices))).Shrinking();
+        Combinators.Drawn(generate).Shrinking();
 
     private static Property Holds(SequentialResult result) =>
         (result.Failure is null).Label($"{result.Failure}");

@@ -1,16 +1,12 @@
 using FsCheck;
 using FsCheck.Fluent;
 using Vigil.Sim.Harness;
-using Vigil.Sim.Strategies;
 
 namespace Vigil.Properties.Support;
 
 /// <summary>Runs the cases of a property through <see cref="Vigil.Embedded.VigilStore"/>.</summary>
 internal static class EmbeddedCases
 {
-    /// <summary>Coyote schedules three cases in five.</summary>
-    public static Gen<Strategy> Strategies { get; } = Gen.Frequency((2, Case.Vigil), (3, Case.Coyote));
-
     /// <summary>A crash, a disposal or disk errors, sometimes while the store is being opened.</summary>
     private static Gen<FaultStep> Restart { get; } =
         from kind in Gen.Elements([FaultKind.PowerCut, .. EmbeddedExecution.DurableFaults])

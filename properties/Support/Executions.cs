@@ -1,85 +1,120 @@
+using System.Runtime.CompilerServices;
 using FsCheck;
 using FsCheck.Fluent;
-using Vigil.Sim.Engine;
 using Vigil.Sim.Harness;
 using Vigil.Sim.Suites;
-using Vigil.Sim.Sweeps;
 using Vigil.Tests.Support;
-using static Vigil.Sim.Engine.FailureSections;
 
 namespace Vigil.Properties.Support;
 
-/// <summary>The executions of a <see cref="Case"/>, one for each schedule.</summary>
-internal sealed class Executions(Case test, IReadOnlyList<SuiteRun> runs)
+/// <summary>The executions of a <see cref="Case"/>, and what must hold in them.</summary>
+/// <remarks>
+/// They run when they are converted to a <see cref="Property"/>. The first check that fails is reported. An execution
+/// that crashes or doesn't end always fails.
+/// </remarks>
+internal sealed class Executions(CaseRunner runner)
 {
-    /// <summary>The maximum number of executions that shrink the schedule, after FsCheck has shrunk the case.</summary>
-    private const int ShrinkExecutions = 300;
+    private readonly List<Func<SuiteRun, IEnumerable<Finding>>> _checks = [];
+    private readonly List<Func<ExecutionHistory, Violation?>> _ownChecks = [];
+    private readonly List<Share> _shares = [];
 
-    private IEnumerable<ExecutionReport> Reports => runs.Select(static run => run.Report).OfType<ExecutionReport>();
+    /// <summary>Runs and checks the executions.</summary>
+    public static implicit operator Property(Executions executions) => executions.ToProperty();
 
-    /// <summary>Whether any of them reached a coverage point.</summary>
-    public bool Reached(CoveragePoint point) => Reports.Any(report => report.Coverage[point] > 0);
+    /// <summary>Requires a predicate of the history of each execution.</summary>
+    /// <param name="name">The name of the check in reports: one word that the oracle doesn't use.</param>
+    /// <param name="holds">The predicate.</param>
+    /// <param name="text">The source code of the predicate, which the compiler supplies.</param>
+    public Executions Check(
+        string name, Func<ExecutionHistory, bool> holds, [CallerArgumentExpression(nameof(holds))] string text = "")
+    {
+        if (IsOfOracle(name))
+        {
+            throw new ArgumentException($"The oracle has a check named {name}. Choose another name.", nameof(name));
+        }
 
-    /// <summary>Whether the history of any of them matches.</summary>
-    public bool Any(Func<ExecutionHistory, bool> match) => Reports.Any(report => match(report.History));
+        // An exception is another failure, so that shrinking doesn't replace one with the other.
+        var (isFalse, throws) = (new Law(name, guarantee: ""), new Law($"{name}Throws", guarantee: ""));
+        _checks.Add(run => FindingsOf(run, isFalse, throws));
+        _ownChecks.Add(history =>
+        {
+            try
+            {
+                return holds(history) ? null : new Violation(isFalse, $"This is false: {text}");
+            }
+            catch (Exception thrown)
+            {
+                return new Violation(throws, ExceptionText.Of(thrown));
+            }
+        });
+        return this;
+    }
 
-    /// <summary>Holds if the oracle finds no law broken.</summary>
-    public Property KeepAllLaws() =>
-        FailAtFirst(runs.SelectMany(static run => run.Findings.Select(finding => new Failure(run, finding))));
+    /// <summary>Requires a guarantee of each history. The oracle describes a violation, with its place.</summary>
+    public Executions Check(Guarantee guarantee)
+    {
+        _checks.Add(run => run.Report is ExecutionReport { History: var history }
+            && guarantee.Check(history, hasOneMember: !runner.IsCluster).Any() ? OracleFindings(run) : []);
+        return this;
+    }
 
-    /// <summary>While FsCheck shrinks, a smaller case only counts if the same check fails.</summary>
-    private Property FailAtFirst(IEnumerable<Failure> failures)
+    /// <summary>Requires that each history agrees with the reference model: see <see cref="HistoryOracle"/>.</summary>
+    /// <remarks>The checks of the servers' internal state count too.</remarks>
+    public Executions CheckAgainstModel()
+    {
+        _checks.Add(OracleFindings);
+        return this;
+    }
+
+    /// <summary>Fails the test unless a share of its cases reach a situation in any of their executions.</summary>
+    /// <param name="situation">The situation in words.</param>
+    /// <param name="isReached">Whether a history shows the situation.</param>
+    /// <param name="percent">The minimum share; 0 for none.</param>
+    /// <param name="inClusters">The minimum share of cases with several members; null for the same.</param>
+    public Executions Require(
+        string situation, Func<ExecutionHistory, bool> isReached, int percent = 0, int? inClusters = null)
+    {
+        _shares.Add(new Share(situation, isReached, runner.IsCluster ? inClusters ?? percent : percent));
+        return this;
+    }
+
+    private static bool IsOfOracle(string check) => Law.All.Any(law => law.Name == check);
+
+    private static IEnumerable<Finding> OracleFindings(SuiteRun run) =>
+        run.Findings.Where(static finding => IsOfOracle(finding.Law));
+
+    private static IEnumerable<Finding> FindingsOf(SuiteRun run, params Law[] laws) =>
+        run.Findings.Where(finding => laws.Any(law => law.Name == finding.Law));
+
+    private Property ToProperty()
     {
         var property = PropertyRun.Current;
+        _checks.Add(static run => FindingsOf(run, Law.InvariantHeld, Law.Convergence));
+        var ownChecks = _ownChecks is [] ? null : new OwnChecks(
+            history => _ownChecks.Select(check => check(history)).OfType<Violation>(),
+            GetCommand: static () => CaseReport.ReplayCommand);
+
+        // While FsCheck shrinks, a smaller case only counts if the same check fails.
         var only = property.FirstFailure?.Check ?? property.ExpectedCheck;
-        if (failures.FirstOrDefault(failure => only is null || failure.Finding.Law == only) is not { } found)
+        var histories = new List<ExecutionHistory>();
+        foreach (var run in runner.Run(ownChecks))
         {
-            return true.ToProperty();
+            var findings = _checks.SelectMany(check => check(run));
+            if (findings.FirstOrDefault(finding => only is null || finding.Law == only) is { } found)
+            {
+                var setup = run.Setup with { Laws = [found.Law], OwnChecks = IsOfOracle(found.Law) ? null : ownChecks };
+                var failure = run with { Setup = setup };
+                property.NoteFailure(found.Law, run.Steps, $"{found}");
+                property.SmallestRun = failure;
+                property.DescribeFailure = () => CaseReport.Write(failure, runner.Strategy);
+                return false.Label($"{found}");
+            }
+
+            histories.AddRange(run.Report is ExecutionReport report ? [report.History] : []);
         }
 
-        if (property.ExpectedCheck is null)
-        {
-            property.DescribeFailure = () => Describe(found, property);
-        }
-
-        property.NoteFailure(found.Finding.Law, test.Workload.Size, $"{found.Finding}");
-        return false.Label($"{found.Finding}");
+        return _shares.Where(static share => share.Percent > 0).Aggregate(
+            true.ToProperty(),
+            (result, share) => result.Classify(histories.Any(share.IsReached), share.Name, share.Percent));
     }
-
-    /// <summary>Shrinks the schedule of the smallest case, saves it with its page, and writes the report.</summary>
-    private string Describe(Failure found, PropertyRun property)
-    {
-        var setup = found.Run.Setup with { Laws = [found.Finding.Law] };
-        var failure = found.Run.IsRunaway ? found.Run : setup.Run(new SiteChooser(found.Run.Choices));
-        var failures = new SuiteFailures(Repository.Simulator, Save, Announce: static _ => { })
-        {
-            Shrinker = property.Shrinks ? FailureShrinker.Within(ShrinkExecutions) with { KeepsInput = true } : null,
-        };
-        var saved = failures.Report(failure, property.Seed, $"{test.Strategy}", property.PrintedSeed);
-        var replay = FailureText.CommandFor($"{saved.Path}", Repository.Simulator);
-        var shrunk = $"from {property.FirstFailure?.Size} steps to {test.Workload.Size}";
-        return Head(FailureText.Violations(saved.Run), property.PrintedSeed.Text)
-            + Section("strategy", $"{test.Strategy}")
-            + Section("input", failure.IsRunaway ? $"{test}" : "")
-            + Section("shrunk", property.Shrinks ? shrunk : "")
-            + FailureText.Details(saved.Run, saved.Schedule)
-            + (failure.IsRunaway ? "" : FailurePipeline.Describe("Writing the page", SavePage))
-            + Section("replay", replay)
-            + BySeed(property.PrintedSeed.Command)
-            + saved.Notes;
-
-        string SavePage()
-        {
-            var page = PageWriter.Write(Explanation.Of(saved.Schedule, replay, ranksCauses: false));
-            return Section("report", LawAsserts.Save($"{property.Name}.html", page));
-        }
-
-        // Each property has one file, which a later failure replaces.
-        string Save(string name, string text) => LawAsserts.Save($"{property.Name}.schedule.json", text);
-    }
-
-    /// <summary>A violation in an execution.</summary>
-    /// <param name="Run">The execution.</param>
-    /// <param name="Finding">The violation.</param>
-    private sealed record Failure(SuiteRun Run, Finding Finding);
 }

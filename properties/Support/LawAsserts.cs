@@ -88,10 +88,14 @@ internal static class LawAsserts
     public static void Fail(string report, ulong hash) =>
         Assert.Fail(ShortReport.Of(report, whole => Save($"{hash:x16}-report.txt", whole)));
 
-    /// <summary>Writes a file to the repository's folder <c>failures</c>, and returns its path.</summary>
+    /// <summary>Returns the path of a file in the repository's folder <c>failures</c>, which it creates.</summary>
+    public static string PathOf(string name) =>
+        Path.Combine(Directory.CreateDirectory(Path.Combine(Repository.Root, "failures")).FullName, name);
+
+    /// <summary>Writes a file to that folder, and returns its path.</summary>
     public static string Save(string name, string text)
     {
-        var path = Path.Combine(Directory.CreateDirectory(Path.Combine(Repository.Root, "failures")).FullName, name);
+        var path = PathOf(name);
         AtomicFile.Write(path, text);
         return path;
     }

@@ -76,7 +76,7 @@ internal static class Search
 
     private static string? FindFailure(Func<ICoyoteRuntime, Task> program, uint seed, bool isPct)
     {
-        using var engine = TestingEngine.Create(Configure((uint)Budget.SchedulesFor(Iterations), seed, isPct), program);
+        using var engine = TestingEngine.Create(Configure(Iterations, seed, isPct), program);
         engine.Run();
         return engine.TestReport.BugReports.FirstOrDefault();
     }

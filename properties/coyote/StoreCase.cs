@@ -1,6 +1,5 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Vigil.Tests.Support;
 
 namespace Vigil.Properties.Coyote;
 
@@ -12,10 +11,10 @@ namespace Vigil.Properties.Coyote;
 /// <param name="Schedules">The number of interleavings to try.</param>
 internal sealed record StoreCase(int Before, Step[][] Tasks, uint Seed, bool IsPct, uint Schedules)
 {
-    private static readonly uint Usual = (uint)Budget.SchedulesFor(5);
+    private const uint Usual = 5;
 
     /// <summary>A smaller case has other interleavings, so it takes more of them to find the failure again.</summary>
-    private static readonly uint WhileShrinking = Math.Max(100, Usual);
+    private const uint WhileShrinking = 100;
 
     private static readonly Gen<string> Key = Gen.Elements("a", "b");
 

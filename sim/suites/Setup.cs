@@ -31,6 +31,9 @@ internal sealed record Setup(Suite Suite)
     /// <summary>The laws whose violation counts as a failure; empty for all laws.</summary>
     public IReadOnlyList<string> Laws { get; init; } = [];
 
+    /// <summary>The checks that a property test adds to a <see cref="WorkloadSuite"/>; null for none.</summary>
+    public OwnChecks? OwnChecks { get; init; }
+
     /// <summary>The setup in which a suite reaches the most code.</summary>
     public static Setup Widest(Suite suite) => new(suite) { Scope = suite.WidestScope };
 
@@ -46,3 +49,9 @@ internal sealed record Setup(Suite Suite)
     /// <summary>Whether a violation of a law counts as a failure.</summary>
     public bool Counts(string law) => Laws.Count == 0 || Laws.Contains(law);
 }
+
+/// <summary>The checks of a history that only one property test has.</summary>
+/// <param name="FindViolations">Checks a history.</param>
+/// <param name="GetCommand">Returns the command that replays a schedule in that test.</param>
+internal sealed record OwnChecks(
+    Func<ExecutionHistory, IEnumerable<Violation>> FindViolations, Func<string> GetCommand);

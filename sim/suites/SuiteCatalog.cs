@@ -221,7 +221,7 @@ internal static class SuiteCatalog
         Variants = InterferenceTest.Scenarios,
     };
 
-    /// <summary>One in-memory server, with the dense workloads of the three main properties.</summary>
+    /// <summary>One in-memory server, with the dense workloads of the conformance check.</summary>
     public static WorkloadSuite Properties { get; } = new("Properties", WorkloadProfiles.OfProperties)
     {
         GuidedShare = 90,

@@ -35,9 +35,17 @@ internal sealed record WorkloadSuite(string Name, IReadOnlyDictionary<string, Wo
         var workloadChoices = choices.Made.Count;
         var log = options.KeepsTrace ? new MessageLog { Facts = [], OnPlace = options.OnPlace } : null;
         setup = setup with { Workload = workload };
-        var run = SuiteRun.Guard(setup, choices, options.Seed, () =>
-            Check(setup, Execution.Run(workload, choices, setup.Mutant, log, steps, options.Seed), log));
+        var run = SuiteRun.Guard(setup, choices, options.Seed, () => Check(setup, Execute(), log));
         return run with { WorkloadChoices = workloadChoices, Steps = workload.Size };
+
+        ExecutionReport Execute()
+        {
+            using var output = ConsoleNotes.Begin(log);
+            var report = Execution.Run(workload, choices, setup.Mutant, log, steps, options.Seed);
+            return output is null
+                ? report
+                : report with { History = report.History with { Notes = [.. report.History.Notes, .. output.Notes] } };
+        }
     }
 
     private Workload Generate(Setup setup, ChoiceStream choices)
@@ -49,6 +57,11 @@ internal sealed record WorkloadSuite(string Name, IReadOnlyDictionary<string, Wo
 
     private static SuiteRun Check(Setup setup, ExecutionReport report, MessageLog? log)
     {
+        if (setup.OwnChecks is { } own)
+        {
+            report = report with { Violations = [.. own.FindViolations(report.History), .. report.Violations] };
+        }
+
         if (!report.Holds)
         {
             // The page explains the first violation.

@@ -6,7 +6,7 @@ namespace Vigil.Tests.Summary;
 /// <summary>What a property test has checked. It reaches the summary as a line in the test's output.</summary>
 /// <param name="Cases">The number of generated cases.</param>
 /// <param name="Executions">The number of executions of those cases.</param>
-/// <param name="Interleavings">The concurrent executions that differ from all earlier ones of the property.</param>
+/// <param name="Interleavings">The orders of steps that no earlier execution of the property had.</param>
 /// <param name="UnderCoyote">The number of executions that Coyote has scheduled.</param>
 internal sealed partial record CheckedWork(
     long Cases = 0, long Executions = 0, long Interleavings = 0, long UnderCoyote = 0)

@@ -13,7 +13,7 @@ internal sealed partial record ReportSection(IReadOnlyList<string> Lines)
     public string Heading => Lines[0][..Math.Min(HeadingWidth, Lines[0].Length)].TrimEnd();
 
     /// <summary>Whether its lines are commands or paths, which are useless unless they are whole.</summary>
-    public bool IsVerbatim => Heading is "seed" or "replay" or "by seed" or "report" or "details";
+    public bool IsVerbatim => Heading is "seed" or "replay" or "by seed" or "as test" or "report" or "details";
 
     /// <summary>The number of lines below the first, including the lines that were left out.</summary>
     public int Length => Lines.Skip(1).Sum(Weight);

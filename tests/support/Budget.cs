@@ -1,6 +1,7 @@
 using System.Globalization;
 using Vigil.Seams.Hosting;
 using Vigil.Sim.Engine;
+using Vigil.Sim.FsCheck;
 using Vigil.Sim.Harness;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Sweeps;
@@ -9,7 +10,7 @@ using Vigil.Tests.Summary;
 
 namespace Vigil.Tests.Support;
 
-/// <summary>The size of sweeps, as set by the <see cref="TestVariables"/>.</summary>
+/// <summary>The size of sweeps and property tests, as set by the <see cref="TestVariables"/>.</summary>
 internal static class Budget
 {
     /// <summary>The seed that VIGIL_SIM_SEED selects; null if the variable is not set.</summary>
@@ -20,41 +21,49 @@ internal static class Budget
     /// <summary>The deliberate bug that properties run with; empty for none.</summary>
     public static string Mutant { get; } = Environment.GetEnvironmentVariable(TestVariables.Mutant) ?? "";
 
-    private static ulong Multiplier => ReadNumber(TestVariables.Scale) switch
-    {
-        null => 1,
-        { } factor and >= 1 and <= 10_000 => factor,
-        _ => throw new InvalidOperationException($"{TestVariables.Scale} must be a whole number from 1 to 10000."),
-    };
+    /// <summary>The strategy that replaces the usual ones; null if the variable is not set.</summary>
+    public static Strategy? ChosenStrategy =>
+        Environment.GetEnvironmentVariable(TestVariables.Strategy) is not [_, ..] name ? null
+        : Enum.GetNames<Strategy>().Contains(name, StringComparer.OrdinalIgnoreCase)
+            ? Enum.Parse<Strategy>(name, ignoreCase: true)
+        : throw new InvalidOperationException(
+            $"{TestVariables.Strategy} must be one of {string.Join(", ", Enum.GetNames<Strategy>())}, "
+            + $"but is '{name}'.");
+
+    /// <summary>The time limit of each sweep and property test; null for none.</summary>
+    public static TimeSpan? Time =>
+        ReadCount(TestVariables.Seconds, max: 10_000_000) is { } seconds ? TimeSpan.FromSeconds(seconds) : null;
+
+    private static int Multiplier => ReadCount(TestVariables.Scale, max: 10_000) ?? 1;
+
+    private static int? FixedExecutions => ReadCount(TestVariables.Executions, int.MaxValue);
 
     /// <summary>The loop of a search with its usual number of executions and its usual strategy.</summary>
     public static SearchLoop Scale(int executions, Strategy strategy = Strategy.Random)
     {
         var (shard, shards) = ReadShard();
-        var each = Math.Max(1, (ReadNumber(TestVariables.Executions) ?? ((ulong)executions * Multiplier)) / shards);
-        var name = Environment.GetEnvironmentVariable(TestVariables.Strategy);
-        return new SearchLoop(
-            string.IsNullOrEmpty(name) ? strategy : Enum.Parse<Strategy>(name, ignoreCase: true),
-            unchecked((MovedSeed ?? 1) + ((shard - 1) * each)),
-            (int)each,
-            TimeProvider.System)
-        {
-            Time = ReadNumber(TestVariables.Seconds) is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
-        };
+        var each = Math.Max(1, (FixedExecutions ?? (executions * Multiplier)) / shards);
+        var seed = unchecked((MovedSeed ?? 1) + ((ulong)(shard - 1) * (ulong)each));
+        return new SearchLoop(ChosenStrategy ?? strategy, seed, each, TimeProvider.System) { Time = Time };
     }
 
     /// <summary>The options for a test in the simulated world, with its usual number of executions.</summary>
+    /// <remarks>Coyote can't schedule every such test, so its strategies don't apply.</remarks>
     public static SimulationOptions For(int executions)
     {
-        var sweep = Scale(executions);
-        return VigilCluster.Options with { Executions = sweep.Executions, Seed = sweep.Seed, Time = sweep.Time };
+        var usual = VigilCluster.Options;
+        var sweep = Scale(executions, usual.Strategy);
+        var strategy = Searches.OfCoyote.Contains(sweep.Strategy) ? usual.Strategy : sweep.Strategy;
+        return usual with { Executions = sweep.Executions, Seed = sweep.Seed, Time = sweep.Time, Strategy = strategy };
     }
 
-    /// <summary>The number of schedules for each generated workload.</summary>
-    public static int SchedulesFor(int usual) =>
-        ReadNumber(TestVariables.Executions) is { } executions
-            ? (int)Math.Clamp((double)usual * executions / 10_000, 1, 1_000_000)
-            : usual * (int)Multiplier;
+    /// <summary>The cases of an FsCheck property, without the time limit.</summary>
+    public static InputPlan ForProperty()
+    {
+        var (shard, shards) = ReadShard();
+        var rounds = (FixedExecutions / 10_000.0) ?? Multiplier;
+        return new InputPlan { Rounds = rounds / shards, Shard = shard - 1, RequiresShares = ChosenStrategy is null };
+    }
 
     /// <summary>The variables besides the seed that repeat a run of a test, each as NAME=value.</summary>
     /// <param name="mutant">The deliberate bug that is switched on; empty for none.</param>
@@ -95,14 +104,23 @@ internal static class Budget
             : throw new InvalidOperationException($"{name} must be a whole number, but is '{text}'.");
     }
 
-    private static (ulong Shard, ulong Shards) ReadShard()
+    private static int? ReadCount(string name, int max) => ReadNumber(name) switch
     {
-        var parts = (Environment.GetEnvironmentVariable(TestVariables.Shard) ?? "").Split('/');
-        return parts.Length == 2
-            && ulong.TryParse(parts[0], CultureInfo.InvariantCulture, out var shard)
-            && ulong.TryParse(parts[1], CultureInfo.InvariantCulture, out var shards)
-            && shard >= 1 && shard <= shards
-                ? (shard, shards)
-                : (1, 1);
+        null => null,
+        { } count when count >= 1 && count <= (ulong)max => (int)count,
+        var other => throw new InvalidOperationException(
+            $"{name} must be a whole number from 1 to {max}, but is {other}."),
+    };
+
+    private static (int Shard, int Shards) ReadShard()
+    {
+        var text = Environment.GetEnvironmentVariable(TestVariables.Shard);
+        return string.IsNullOrEmpty(text) ? (1, 1)
+            : text.Split('/') is [var part, var parts]
+                && int.TryParse(part, CultureInfo.InvariantCulture, out var shard)
+                && int.TryParse(parts, CultureInfo.InvariantCulture, out var shards)
+                && shard >= 1 && shard <= shards ? (shard, shards)
+            : throw new InvalidOperationException(
+                $"{TestVariables.Shard} must be a part and a number of parts, such as 2/4, but is '{text}'.");
     }
 }

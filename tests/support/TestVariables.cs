@@ -7,23 +7,25 @@ internal static class TestVariables
     public const string Seed = "VIGIL_SIM_SEED";
 
     /// <summary>
-    /// A multiplier, such as <c>10</c>, for the executions of each sweep and for the schedules of each FsCheck case.
+    /// A multiplier, such as <c>10</c>, for the executions of each sweep and for the cases of each property test.
     /// </summary>
     public const string Scale = "VIGIL_SIM_SCALE";
 
     /// <summary>
-    /// A fixed number of executions for each sweep, however expensive the sweep is. It also multiplies the schedules of
-    /// each FsCheck case by its value divided by 10,000. It overrides <c>VIGIL_SIM_SCALE</c>.
+    /// A fixed number of executions for each sweep, however expensive the sweep is. It also multiplies the cases of
+    /// each property test by its value divided by 10,000. It overrides <c>VIGIL_SIM_SCALE</c>.
     /// </summary>
     public const string Executions = "VIGIL_SIM_EXECUTIONS";
 
-    /// <summary>The time limit of each sweep, in seconds.</summary>
+    /// <summary>The time limit of each sweep and property test, in seconds.</summary>
     public const string Seconds = "VIGIL_SIM_SECONDS";
 
-    /// <summary>The search strategy of each sweep, such as <c>Pct3</c>.</summary>
+    /// <summary>The search strategy of each sweep and concurrent case, such as <c>Pct3</c>.</summary>
     public const string Strategy = "VIGIL_SIM_STRATEGY";
 
-    /// <summary>The part of each sweep to run. For example, <c>2/4</c> is the second of four parts.</summary>
+    /// <summary>
+    /// The part of each sweep and property test to run. For example, <c>2/4</c> is the second of four parts.
+    /// </summary>
     public const string Shard = "VIGIL_SIM_SHARD";
 
     /// <summary>The seeded bug to enable in the property tests.</summary>

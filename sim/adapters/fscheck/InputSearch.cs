@@ -22,6 +22,9 @@ internal sealed class InputSearch(MethodInfo property, int? executions, ulong se
     /// <summary>Gets the results of the cases that the property runs without <c>Check</c>.</summary>
     public ShrinkPath Cases { get; init; } = new(recorded: []);
 
+    /// <summary>Gets the seed of the schedules of the input that is running.</summary>
+    public ulong SearchSeed => _searchSeed;
+
     /// <summary>Gets or sets a function that describes the failure of the input that is running.</summary>
     public Func<string>? DescribeCurrent { get; set; }
 

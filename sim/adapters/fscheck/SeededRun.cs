@@ -73,8 +73,11 @@ internal sealed class SeededRun
     /// <summary>Gets the classes that must have a minimum share of the inputs.</summary>
     public RequiredShares Shares { get; private set; } = new();
 
-    /// <summary>Gets the values of the shrunk input; empty unless the search has found a failure.</summary>
-    public object[] FailingInput { get; private set; } = [];
+    /// <summary>Gets the inputs to run.</summary>
+    public InputPlan Plan { get; init; } = new();
+
+    /// <inheritdoc cref="InputSearch.SearchSeed"/>
+    public ulong SearchSeed => _search.SearchSeed;
 
     /// <summary>
     /// Gets or sets a function that writes the report of a failure outside <c>Check</c>, with its commands. A failing
@@ -136,8 +139,7 @@ internal sealed class SeededRun
             throw new NotSupportedException("[SeededProperty] does not support Replay. Set Seed instead.");
         }
 
-        // FsCheck requires an odd increment.
-        return config.WithParallelRunConfig(null).WithReplay(Seed, (Seed << 1) | 1);
+        return config.WithParallelRunConfig(null);
     }
 
     /// <summary>Replays the schedule file. Returns null if there is none, or if it no longer fails.</summary>
@@ -196,26 +198,49 @@ internal sealed class SeededRun
     private (string Output, string? Failure) Search(Config config, object? instance)
     {
         // The inputs of a replay that passed don't count.
-        (_search, Shares) = (new InputSearch(_property, _executions, Seed, Announce), new RequiredShares());
-        var result = RunPass(config, instance);
-        if (result is not TestResult.Failed failed)
+        (_search, Shares) = (new InputSearch(_property, _executions, SeedAfter(0), Announce), new RequiredShares());
+        var total = Math.Max(1, (long)Math.Ceiling(config.MaxTest * Plan.Rounds));
+        var output = "";
+        for (var done = 0L; done == 0 || (done < total && !Plan.IsOver()); done += config.MaxTest)
         {
+            // FsCheck requires an odd increment.
+            var (seed, count) = (SeedAfter(done), (int)Math.Min(config.MaxTest, total - done));
+            var result = RunPass(config.WithReplay(seed, (seed << 1) | 1).WithMaxTest(count), instance);
+            if (result is TestResult.Failed failed)
+            {
+                return (DescribeSearch(failed, done), ReportFailure(config, instance, failed));
+            }
+
+            // The shares are stated for the usual run. A smaller sample would miss them by chance.
             var summary = Runner.onFinishedToString("", result);
-            var problem = result.IsPassed ? Shares.FindMissed() : summary;
-            return (summary, problem is null ? null : Report(problem));
+            var isUsual = done == 0 && count == config.MaxTest && Plan.RequiresShares && !Plan.IsOver();
+            if ((!result.IsPassed ? summary : isUsual ? Shares.FindMissed() : null) is { } problem)
+            {
+                return (summary, Report(problem));
+            }
+
+            output = done > 0 ? output : isUsual ? summary : "With these settings, no shares are required.\n";
         }
 
+        return (output, null);
+    }
+
+    /// <summary>Returns the seed of the round that follows a number of inputs.</summary>
+    private ulong SeedAfter(long inputs) =>
+        Plan.Shard == 0 && inputs == 0 ? Seed : StepId.Mix(StepId.Mix(Seed, (ulong)Plan.Shard), (ulong)inputs);
+
+    private string DescribeSearch(TestResult.Failed failed, long earlierInputs)
+    {
         var (data, original) = (failed.Item1, failed.Item2);
-        var saved = data.NumberOfShrinks == 0 ? "" : FailurePipeline.Describe("Saving the original input", () =>
-            Section("original", _settings.SaveText(Name, "original", _search.Format(original))));
-        var output = $"Input {data.NumberOfTests} failed. Shrink steps: {data.NumberOfShrinks}.\n{saved}";
-        return (output, ReportFailure(config, instance, failed));
+        var shrunk = data.NumberOfShrinks == 0 ? "\n" : $" Shrink steps: {data.NumberOfShrinks}.\n"
+            + FailurePipeline.Describe("Saving the original input", () =>
+                Section("original", _settings.SaveText(Name, "original", _search.Format(original))));
+        return $"Input {earlierInputs + data.NumberOfTests} failed.{shrunk}";
     }
 
     private string ReportFailure(Config config, object? instance, TestResult.Failed failed)
     {
-        var (data, shrunk, exception) = (failed.Item1, failed.Item3, ((Outcome.Failed)failed.Item4).Item);
-        FailingInput = [.. shrunk];
+        var (data, exception) = (failed.Item1, ((Outcome.Failed)failed.Item4).Item);
         var check = _search.FindCheck(exception);
         var input = _search.Record(failed, check);
         if (check is not null)

@@ -71,7 +71,7 @@ internal static class RecordedSchedule
             var check = schedule.Law.Length > 0 ? $"the check {schedule.Law}" : "a check";
             Console.Error.WriteLine(
                 $"{path} was not replayed: it failed {check} of a property, which only the property's test can run. "
-                + $"This command reproduces, shrinks and explains the failure:\n{schedule.Test}");
+                + $"This command reproduces the failure:\n{schedule.Test}");
         }
 
         return schedule.Test.Length == 0;

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Vigil.Cli;
 using Vigil.Sim.Engine;
+using Vigil.Sim.Suites;
 using Vigil.Sim.Sweeps;
 
 namespace Vigil.Sim.Cli;
@@ -105,6 +106,7 @@ internal static class ReplayCommand
                 return PrintTest(path);
             }
 
+            ConsoleNotes.KeepOnlyInTraces();
             var (debugs, step) = (parsed.GetValue(Debug), parsed.GetValue(Step));
             if (!RecordedTest.IsIn(path))
             {

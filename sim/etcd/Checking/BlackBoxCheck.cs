@@ -81,7 +81,7 @@ internal sealed class BlackBoxCheck : ConformanceCheck
         var history = await check.RunAsync(connections, support, narrowing.Used);
 
         // The shares are stated for cases of two or three executions without other faults.
-        foreach (var share in guarantee.Shares.Where(share => share.Percent > 0 && !isEdgeCase))
+        foreach (var share in guarantee.Shares.Where(_ => !isEdgeCase))
         {
             var isPossible = !isSlow && (support.HasCompaction || guarantee is not CompactionGuarantee);
             world.Tally.Situations.Expect(share.Name, share.IsReached(history), isPossible ? share.Percent / 2 : 0);

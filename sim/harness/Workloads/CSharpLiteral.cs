@@ -69,7 +69,12 @@ internal static class CSharpLiteral
     {
         var (arguments, plain) = RecordDefaults.Of(value);
         var set = Changes(value, plain, indent);
-        var made = $"new {value.GetType().Name}({string.Join(", ", arguments.Select(one => Write(one, indent)))})";
+        var type = value.GetType();
+        var names = RecordDefaults.ConstructorOf(type).GetParameters().Select(static one => one.Name);
+
+        // A bare number or flag says nothing to a reader.
+        var written = arguments.Zip(names, (one, name) => (one is int or bool ? $"{name}: " : "") + Write(one, indent));
+        var made = $"new {type.Name}({string.Join(", ", written)})";
         return set.Length == 0 ? made : $"{made} {{ {string.Join(", ", set)} }}";
     }
 }

@@ -10,13 +10,16 @@ internal static class RecordDefaults
     public static (object?[] Arguments, object Plain) Of(object record)
     {
         var type = record.GetType();
-        var constructor = type.GetConstructors().OrderByDescending(candidate => candidate.GetParameters().Length).First(
-            candidate =>
-                candidate.GetParameters().All(parameter => type.GetProperty(parameter.Name ?? "") is not null));
+        var constructor = ConstructorOf(type);
         var arguments = constructor.GetParameters()
             .Select(parameter => type.GetProperty(parameter.Name ?? "")?.GetValue(record)).ToArray();
         return (arguments, constructor.Invoke(arguments));
     }
+
+    /// <summary>The longest constructor whose parameters are all properties.</summary>
+    public static ConstructorInfo ConstructorOf(Type record) => record.GetConstructors()
+        .OrderByDescending(candidate => candidate.GetParameters().Length)
+        .First(candidate => candidate.GetParameters().All(one => record.GetProperty(one.Name ?? "") is not null));
 
     /// <summary>The names of the properties that differ from their defaults, in the order of declaration.</summary>
     public static IEnumerable<string> Changed(object record)

@@ -37,6 +37,9 @@ internal sealed class StepDraws(WorkloadRandom random, WorkloadProfile profile, 
     /// <summary>The kinds of steps that this workload doesn't have.</summary>
     public IReadOnlyList<WeightedStep> Omitted { get; init; } = [];
 
+    /// <summary>The number of keys.</summary>
+    public int KeyCount => world.Keys;
+
     /// <summary>Draws a key.</summary>
     public int Key() => random.Below("key", world.Keys);
 
@@ -46,7 +49,7 @@ internal sealed class StepDraws(WorkloadRandom random, WorkloadProfile profile, 
     /// <summary>Draws a script.</summary>
     public ClientScript Script(ScriptShape shape)
     {
-        ScriptStep[] first = shape.First is null ? [] : [shape.First(random)];
+        ScriptStep[] first = shape.First is null ? [] : [shape.First(this, key: 0, count: 1)];
         var count = random.Between("steps", shape.MinSteps, shape.MaxSteps);
         return new ClientScript([.. first, .. Enumerable.Range(0, count).SelectMany(_ => NextSteps())]);
     }

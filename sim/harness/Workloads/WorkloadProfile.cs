@@ -90,9 +90,12 @@ internal sealed record WorkloadProfile
 /// <param name="MinSteps">The minimum number of steps that are drawn by weight.</param>
 /// <param name="MaxSteps">Their maximum number.</param>
 /// <param name="First">Draws a step that precedes them; null for none.</param>
-internal sealed record ScriptShape(int MinSteps, int MaxSteps, Func<WorkloadRandom, ScriptStep>? First = null);
+internal sealed record ScriptShape(int MinSteps, int MaxSteps, StepDraw? First = null);
+
+/// <summary>Draws a step for a first key and a number of keys.</summary>
+internal delegate ScriptStep StepDraw(StepDraws draw, int key, int count);
 
 /// <summary>A kind of step.</summary>
 /// <param name="Weight">Its share of the steps, relative to the other kinds.</param>
-/// <param name="Draw">Draws a step for a first key and a number of keys.</param>
-internal sealed record WeightedStep(int Weight, Func<StepDraws, int, int, ScriptStep> Draw);
+/// <param name="Draw">Draws a step.</param>
+internal sealed record WeightedStep(int Weight, StepDraw Draw);

@@ -1,6 +1,6 @@
 namespace Vigil.Sim.Harness;
 
-/// <summary>The table of workloads: those of the three main properties, and the scopes of the suites.</summary>
+/// <summary>The table of workloads: those of the conformance check, and the scopes of the suites.</summary>
 /// <remarks>
 /// The empty name is a suite's default scope. No scope is narrower than what an engineer would configure to test that
 /// area: the kinds and durations of faults, small snapshots, many leases.
@@ -38,13 +38,13 @@ internal static class WorkloadProfiles
     public static readonly WorkloadProfile GapFreeWatches = Short with
     {
         Worlds = Worlds([1024, 1, 2], size => new() { Keys = 3, BufferEventsMax = size, BatchEventsMax = size }),
-        Scripts = [new(1, 6, First: PacedWatch), new(3, 10)],
+        Scripts = [new(1, 6, First: ShortSteps.SlowWatch), new(3, 10)],
         Steps =
         [
-            new(6, (_, key, _) => new PutStep(key, PrevKv: false)),
-            new(1, (_, key, _) => new DeleteStep(key, 3 - key, PrevKv: false)),
-            new(2, (draw, _, _) => new TxnStep(0, TxnCondition.None, draw.Keys("puts"), [], Reads: false)),
-            new(1, (draw, _, _) => PacedWatch(draw.Random)),
+            new(6, ShortSteps.Put),
+            new(1, ShortSteps.DeleteRange(prevKv: false)),
+            new(2, ShortSteps.PutSeveral),
+            new(1, ShortSteps.SlowWatch),
         ],
         Faults = Short.Faults with
         {
@@ -62,15 +62,11 @@ internal static class WorkloadProfiles
         Scripts = [new(5, 12)],
         Steps =
         [
-            new(6, (_, key, _) => new PutStep(key, PrevKv: false)),
-            new(1, (_, key, _) => new DeleteStep(key, 1, PrevKv: false)),
-            new(3, (draw, _, _) => new CompactStep(draw.Random.OneOf("keeps", [0, 0, 1, 2]))),
-            new(2, (draw, _, _) => new GetStep(0, 2, draw.Random.Below("back", 5), Limit: 0)),
-            new(3, (draw, _, _) => new WatchStep(0, 2, draw.Random.Below("back", 5))
-            {
-                FromCompacted = draw.Random.Chance("at compacted", 33),
-                RestMs = draw.Random.OneOf("rest", [0, 0, 1000]),
-            }),
+            new(6, ShortSteps.Put),
+            new(1, ShortSteps.Delete),
+            new(3, ShortSteps.Compact),
+            new(2, ShortSteps.GetEarlier),
+            new(3, ShortSteps.WatchEarlier),
         ],
         Faults = Short.Faults with { Kinds = [FaultKind.Reset, FaultKind.Partition], StepsMax = 2, MaxAfter = 61 },
     };
@@ -83,11 +79,11 @@ internal static class WorkloadProfiles
         Scripts = [new(2, 7)],
         Steps =
         [
-            new(4, (_, key, _) => new PutStep(key, PrevKv: true)),
-            new(3, (draw, _, _) => new GetStep(0, 3, draw.Random.OneOf("back", [0, 0, 0, 2]), Limit: 0)),
-            new(1, (_, key, _) => new DeleteStep(key, 3 - key, PrevKv: true)),
-            new(2, (draw, key, _) => draw.ConditionalTxn(key) with { Reads = true }),
-            new(1, (_, _, _) => new WatchStep(0, 3, Back: 0)),
+            new(4, ShortSteps.Exchange),
+            new(3, ShortSteps.Get),
+            new(1, ShortSteps.DeleteRange(prevKv: true)),
+            new(2, ShortSteps.Txn),
+            new(1, ShortSteps.WatchFromNow),
         ],
         Faults = Short.Faults with
         {
@@ -101,16 +97,10 @@ internal static class WorkloadProfiles
     public static readonly WorkloadProfile Reconnects = Short with
     {
         Worlds = [.. GapFreeWatches.Worlds.Select(static world => world with { ThinksMs = 100 })],
-        Scripts =
-        [
-            new(4, 7, random => new WatchStep(0, 3, random.Below("back", 3))
-            {
-                Pace = random.OneOf("pace", [0, 0, 3]),
-            }),
-        ],
+        Scripts = [new(4, 7, First: ShortSteps.Watch)],
         Steps =
         [
-            new(8, (_, key, _) => new PutStep(key, PrevKv: false)),
+            new(8, ShortSteps.Put),
             new(2, (_, _, _) => new TxnStep(0, TxnCondition.None, [0, 1], [], Reads: false)),
             new(1, (_, _, _) => new DeleteStep(0, 3, PrevKv: false)),
             new(1, (draw, _, _) => new CompactStep(draw.Random.Below("keeps", 3))),
@@ -194,13 +184,6 @@ internal static class WorkloadProfiles
         ["SnapshotsAndSlowDisks"] =
             SnapshotsUnder(40, 20_000, FaultKind.SlowDisk, FaultKind.FrozenDisk, FaultKind.PeerPartition),
     };
-
-    private static WatchStep PacedWatch(WorkloadRandom random) =>
-        new(0, random.OneOf("watched", [3, 3, 3, 1]), random.Below("back", 4))
-        {
-            Pace = random.OneOf("pace", [0, 0, 3, 20]),
-            AsksEvery = random.OneOf("progress", [0, 0, 1]),
-        };
 
     /// <summary>The environment for each size, with the default and with the smallest flow-control window.</summary>
     private static WorldOptions[] Worlds(int[] sizes, Func<int, WorldOptions> ofSize) =>

@@ -17,7 +17,7 @@ internal sealed record FailureShrinker
     /// <summary>The limits; null for the limit of the suite.</summary>
     public ShrinkLimits? Limits { get; init; }
 
-    /// <summary>Whether to keep the input, because FsCheck has shrunk it already.</summary>
+    /// <summary>Whether to keep the input, because only FsCheck can check a smaller one.</summary>
     public bool KeepsInput { get; init; }
 
     /// <summary>Whether a smaller failure only counts if its input passes with the seeded bug off.</summary>

@@ -52,13 +52,18 @@ internal static class FailureText
             + Section("mutant", schedule.Mutant)
             + Section("settings", string.Join(", ", settings))
             + (run.IsRunaway ? "" : FailurePipeline.Describe("Tracing", () =>
-                schedule.Run(keepsTrace: true).FormatTrace(maxLines: int.MaxValue)));
+                (run.Trace.Count > 0 ? run : schedule.Run(keepsTrace: true)).FormatTrace(maxLines: int.MaxValue)));
     }
 
-    /// <summary>The commands that replay a schedule file, and that write its HTML page.</summary>
+    /// <summary>The commands that replay a schedule file, write its HTML page, and make it a test.</summary>
     public static string Commands(string path, string program) =>
         Section("replay", CommandFor(Path.GetFullPath(path), program))
-        + Section("report", PageCommandFor(Path.GetFullPath(path), program));
+        + Section("report", PageCommandFor(Path.GetFullPath(path), program))
+        + TestCommand(Path.GetFullPath(path), program);
+
+    /// <summary>The section with the command that prints a schedule file as a regression test.</summary>
+    public static string TestCommand(string path, string program) =>
+        Section("as test", $"{CommandFor(path, program)} --test");
 
     /// <summary>The command that writes the HTML page of a schedule file.</summary>
     public static string PageCommandFor(string path, string program) => $"{program} explain {Shell.Quote(path)}";

@@ -26,10 +26,11 @@ internal sealed record Schedule
     /// <inheritdoc cref="Setup.HasOptionalOperations"/>
     public bool HasOptionalOperations { get; init; }
 
-    /// <summary>
-    /// In a file of an earlier build, the command that runs the test whose own check failed. Otherwise empty.
-    /// </summary>
+    /// <summary>The command that runs the test whose own check failed; empty if the suite has the check.</summary>
     public string Test { get; init; } = "";
+
+    /// <summary>The checks of that test; null outside it, because a file can't contain them.</summary>
+    public OwnChecks? OwnChecks { get; init; }
 
     /// <summary>The choices, in order; or grouped by site, if they were read from a compact file.</summary>
     public required IReadOnlyList<Choice> Choices { get; init; }
@@ -75,6 +76,7 @@ internal sealed record Schedule
         HasOptionalOperations = HasOptionalOperations,
         Mutant = DeliberateBugs.Activate(Mutant, Suite),
         Laws = Law is "" or AnyLaw ? [] : [Law],
+        OwnChecks = OwnChecks,
     };
 
     /// <summary>Reads the text of a schedule file of any format.</summary>
@@ -89,6 +91,8 @@ internal sealed record Schedule
         Members = setup.Workload is null ? setup.Members : [],
         Workload = setup.Workload,
         HasOptionalOperations = setup.HasOptionalOperations,
+        Test = setup.OwnChecks?.GetCommand() ?? "",
+        OwnChecks = setup.OwnChecks,
         Mutant = setup.Mutant.Name ?? "",
         Choices = choices,
         Hash = 0,

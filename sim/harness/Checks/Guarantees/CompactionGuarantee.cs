@@ -18,10 +18,8 @@ internal sealed class CompactionGuarantee : Guarantee
     /// <inheritdoc/>
     public override IReadOnlyList<Share> Shares { get; } =
     [
-        Share.OfWatch("a watch was compacted", IsCompacted, percent: 40, clusterPercent: 30),
-        Share.OfCall("a read was compacted", IsCompactedRead, percent: 20, clusterPercent: 10),
-        Share.WatchSpannedElection(percent: 45),
-        Share.WatchChangedMember(percent: 40),
+        new("a watch was compacted", static history => history.HasCompactedWatch, Percent: 40),
+        new("a read was compacted", static history => history.HasCompactedRead, Percent: 20),
     ];
 
     /// <summary>
@@ -61,7 +59,7 @@ internal sealed class CompactionGuarantee : Guarantee
         {
             if (call.Request is RangeRequest { Revision: > 0 and var revision } read && (call.Outcome.IsOk
                 ? !read.Serializable && Acknowledged(revision, before: call.Invoked).Any()
-                : IsCompactedRead(call) && !MayBeCompacted(revision, before: call.Returned)))
+                : call.Outcome.Error == ModelError.Compacted && !MayBeCompacted(revision, before: call.Returned)))
             {
                 yield return $"{call} contradicts the compactions before it.";
             }
@@ -88,9 +86,4 @@ internal sealed class CompactionGuarantee : Guarantee
         watch.Items.OfType<WatchCreated>().FirstOrDefault() is { } created
         && created.HeaderRevision > compaction.Outcome.Response?.Revision
         && !watch.Items.OfType<WatchReconnected>().Any(resumed => resumed.Seq > created.Seq);
-
-    private static bool IsCompacted(WatchRecord watch) => watch.Items is [.., WatchCompacted];
-
-    private static bool IsCompactedRead(Operation call) =>
-        call is { Request: RangeRequest, Outcome.Error: ModelError.Compacted };
 }

@@ -17,11 +17,7 @@ internal sealed class GapFreeGuarantee : Guarantee
 
     /// <inheritdoc/>
     public override IReadOnlyList<Share> Shares { get; } =
-    [
-        Share.OfWatch("a watch resumed", HasEventsAfterReconnect, percent: 50, clusterPercent: 0),
-        Share.WatchSpannedElection(percent: 60),
-        Share.WatchChangedMember(percent: 70),
-    ];
+        [new("a watch resumed", static history => history.HasResumedWatch, Percent: 50)];
 
     /// <summary>
     /// Every revision changes a key, so a watch of all keys must deliver each, from its start to the store's last. The
@@ -63,9 +59,6 @@ internal sealed class GapFreeGuarantee : Guarantee
         new WorkloadRandom(choices).Chance("repeated reconnects", 60)
             ? WorkloadProfiles.Reconnects.Draw(choices)
             : WorkloadProfiles.GapFreeWatches.Draw(choices);
-
-    private static bool HasEventsAfterReconnect(WatchRecord watch) =>
-        watch.Items.SkipWhile(item => item is not WatchReconnected).Any(item => item is WatchEvents);
 
     private static bool WantsAllChanges(WatchRequest watch, IEnumerable<Blob> keys) => watch.StartRevision >= 0
         && keys.All(key => watch.Wants(ChangeType.Put, key) && watch.Wants(ChangeType.Delete, key));

@@ -2,10 +2,10 @@ using Vigil.Sim.Engine;
 
 namespace Vigil.Sim.Harness;
 
-/// <summary>A property of a store, with the workloads that test it and the situations that they must reach.</summary>
+/// <summary>A property that the history of every store must have.</summary>
 /// <remarks>
-/// The oracle applies the check of each derived class in this assembly to every history. The property tests and the
-/// conformance check of other stores use the same workloads and shares.
+/// The oracle applies the check of each derived class in this assembly to every history. The workloads and shares
+/// are those of the conformance check, which has no FsCheck. The property tests have their own.
 /// </remarks>
 internal abstract class Guarantee
 {
@@ -31,7 +31,7 @@ internal abstract class Guarantee
     /// <summary>The property that a violation of <see cref="Check"/> is reported as.</summary>
     public abstract Law Law { get; }
 
-    /// <summary>The situations that a share of the cases must reach.</summary>
+    /// <summary>The situations that a share of the conformance check's cases must reach.</summary>
     public virtual IReadOnlyList<Share> Shares => [];
 
     /// <summary>Returns the first violation of each guarantee in a history.</summary>
@@ -46,7 +46,7 @@ internal abstract class Guarantee
     /// <param name="hasOneMember">Whether no watch can be served by a member that lags behind.</param>
     public abstract IEnumerable<string> Check(ExecutionHistory history, bool hasOneMember);
 
-    /// <summary>Draws a case: a workload for this guarantee, sometimes with all options or with a burst.</summary>
+    /// <summary>Draws a case of the conformance check, sometimes with all options or with a burst.</summary>
     /// <param name="choices">Makes the choices.</param>
     /// <param name="maxBurst">The most writes that a burst can have.</param>
     public Workload Draw(ChoiceStream choices, int maxBurst = Bursts.MaxWrites)

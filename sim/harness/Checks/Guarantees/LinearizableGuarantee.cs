@@ -18,8 +18,8 @@ internal sealed class LinearizableGuarantee : Guarantee
     /// <inheritdoc/>
     public override IReadOnlyList<Share> Shares { get; } =
     [
-        new("puts overlapped", PutsOverlap, Percent: 50, ClusterPercent: 10),
-        Share.OfCall("a response was lost", call => call.Outcome.IsUnknown, percent: 25, clusterPercent: 25),
+        new("puts overlapped", static history => history.HasOverlappingPuts, Percent: 50),
+        new("a response was lost", static history => history.HasLostResponse, Percent: 25),
     ];
 
     /// <summary>
@@ -80,12 +80,6 @@ internal sealed class LinearizableGuarantee : Guarantee
     };
 
     private static bool ReadsWholeRange(RangeRequest get) => get with { Revision = 0 } == new RangeRequest(get.Range);
-
-    private static bool PutsOverlap(ExecutionHistory history)
-    {
-        var puts = history.Operations.Where(call => call is { Request: PutRequest, Outcome.IsOk: true }).ToList();
-        return puts.Zip(puts.Skip(1)).Any(pair => pair.Second.Invoked < pair.First.Returned);
-    }
 
     private static long RevisionOf(Operation? call) => call?.Outcome.Response?.Revision ?? 0;
 }

@@ -95,8 +95,9 @@ internal static class FaultDraws
         }
     }
 
-    private static FaultStep DrawOne(
-        FaultOptions options, WorkloadRandom random, FaultKind kind, int clients, int members)
+    /// <summary>Draws the victim, the start and the duration of a fault.</summary>
+    public static FaultStep DrawOne(
+        this FaultOptions options, WorkloadRandom random, FaultKind kind, int clients, int members)
     {
         var waits = random.OneOf("waits", options.WaitsMs);
         var member = members == 0 ? 0

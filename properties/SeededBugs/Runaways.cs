@@ -1,7 +1,7 @@
 using Vigil.Tests.Support;
 using Xunit;
 
-namespace Vigil.Properties;
+namespace Vigil.Properties.SeededBugs;
 
 /// <summary>A bug that loops or allocates without end fails each kind of property, with a report.</summary>
 [Trait("Category", "Slow")]

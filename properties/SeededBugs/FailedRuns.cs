@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 using Vigil.Tests.Support;
 using Xunit;
 
-namespace Vigil.Properties;
+namespace Vigil.Properties.SeededBugs;
 
 /// <summary><c>dotnet test</c> says where to start, and the file that it names replays the failure.</summary>
 [Trait("Category", "Long")]
@@ -28,6 +28,20 @@ public sealed partial class FailedRuns
         Assert.DoesNotContain("Shrink steps", replayed, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task The_replay_line_of_a_concurrent_case_shows_the_same_trace_without_a_search()
+    {
+        var filter = $"FullyQualifiedName={typeof(GapFreeWatches)}.{nameof(GapFreeWatches.Under_Coyote)}";
+
+        var output = await FailAsync(filter);
+        var replayed = await FailAsync(filter, "-e", Schedule().Match(output).Value);
+
+        Assert.Matches(@"\n *as test +dotnet run .* --test\r?\n", output);
+        Assert.Contains("resumes on a new stream from", Trace().Match(output).Value, StringComparison.Ordinal);
+        Assert.Equal(Trace().Match(output).Value, Trace().Match(replayed).Value);
+        Assert.DoesNotContain("shrunk", replayed, StringComparison.Ordinal);
+    }
+
     private static async Task<string> FailAsync(string filter, params string[] options)
     {
         var project = Path.Combine(Repository.Root, "properties");
@@ -44,4 +58,7 @@ public sealed partial class FailedRuns
 
     [GeneratedRegex(@"VIGIL_TEST_SCHEDULE=.*?\.schedule\.json")]
     private static partial Regex Schedule();
+
+    [GeneratedRegex(@"(?<=Start with (?s:.*)trace\r?\n)([ >]+\d+  [^\r\n]*\r?\n)+")]
+    private static partial Regex Trace();
 }

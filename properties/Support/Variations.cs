@@ -1,0 +1,27 @@
+using FsCheck;
+using FsCheck.Fluent;
+using Vigil.Sim.Harness;
+using static Vigil.Properties.Support.Combinators;
+
+namespace Vigil.Properties.Support;
+
+/// <summary>Crosses the short cases of a property with the other features of the store.</summary>
+internal static class Variations
+{
+    /// <summary>Coyote's steps are expensive, so the default tests leave longer bursts to Vigil's scheduler.</summary>
+    private const int ShortBurst = 70;
+
+    /// <summary>Gives some cases all options, a burst, preemption at the store's lock, or raw gRPC watches.</summary>
+    /// <param name="cases">The short cases.</param>
+    /// <param name="maxBurst">The most writes that a burst can have.</param>
+    public static Gen<Case> WithVariations(this Gen<Case> cases, int maxBurst = ShortBurst) =>
+        cases.Select(test => test.Workload)
+            .InPercent(40, plain => Drawn(random => WorkloadGenerator.WithAllOptions(random.Choices, plain)))
+            .InPercent(6, plain => Drawn(random => Bursts.AddTo(plain, random, maxBurst)))
+            .InPercent(40, plain => Gen.Constant(plain with { World = plain.World with { Preempts = true } }))
+            .InPercent(33, plain => Gen.Constant(plain.Select(StreamStep.WithoutLibrary)))
+            .Select(workload => new Case(workload));
+
+    private static Gen<Workload> InPercent(this Gen<Workload> all, int percent, Func<Workload, Gen<Workload>> vary) =>
+        Gen.Frequency((percent, all.SelectMany(vary)), (100 - percent, all));
+}
