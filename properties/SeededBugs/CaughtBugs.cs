@@ -56,7 +56,7 @@ public sealed class CaughtBugs
     [Fact]
     [Trait("Category", "Long")]
     public Task A_member_that_skips_compacted_history() =>
-        MustCatchAsync(Compactions.On_three_members, "SkipCompacted", "CompactionError", maxSteps: 12);
+        MustCatchAsync(Compactions.On_three_members_in_a_long_search, "SkipCompacted", "CompactionError", maxSteps: 12);
 
     [Fact]
     [Trait("Category", "Slow")]
