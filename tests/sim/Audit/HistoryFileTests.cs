@@ -31,7 +31,11 @@ public sealed class HistoryFileTests
 
         static IEnumerable<string> Describe(ExecutionHistory history) => history.Operations
             .Where(call => call.IsOfClient).Select(call => $"{call.Request} {call.Outcome}")
-            .Concat(history.Watches.SelectMany(watch => watch.Items).Select(HistoryTrace.Describe));
+            .Concat(history.Watches.SelectMany(watch => watch.Items).Select(AsStored).Select(HistoryTrace.Describe));
+
+        // No check reads the revision of a reconnect, so the format has no field for it.
+        static WatchItem AsStored(WatchItem item) =>
+            item is WatchReconnected resumed ? resumed with { FromRevision = null } : item;
     }
 
     [Fact]
