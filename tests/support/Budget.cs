@@ -34,6 +34,9 @@ internal static class Budget
     public static TimeSpan? Time =>
         ReadCount(TestVariables.Seconds, max: 10_000_000) is { } seconds ? TimeSpan.FromSeconds(seconds) : null;
 
+    /// <summary>Whether the variables can leave a sweep with fewer than its usual executions.</summary>
+    public static bool IsReduced => Time is not null || ForProperty().Rounds < 1;
+
     private static int Multiplier => ReadCount(TestVariables.Scale, max: 10_000) ?? 1;
 
     private static int? FixedExecutions => ReadCount(TestVariables.Executions, int.MaxValue);
