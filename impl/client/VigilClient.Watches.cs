@@ -71,7 +71,8 @@ public sealed partial class VigilClient
     {
         options.Check();
         options = _endpoints is NamespacedEndpoints view ? options with { Namespace = view.Prefix } : options;
-        var startsNow = options.FromLastRevision || options is { StartRevision: 0, SnapshotFirst: false };
+        var startsNow = !SavedPosition.IsStart(options.StartPosition)
+            && (options.FromLastRevision || options is { StartRevision: 0, SnapshotFirst: false });
         var feed = new ConsumerFeed(
             startsNow ? options with { Start = WatchStarts.Add() } : options,
             (watch, start) => _hub is null

@@ -12,9 +12,9 @@ internal sealed class StoreCursor(StoreEngine engine, StoreWatchOptions options,
 
     private long _next;
 
-    /// <summary>Returns null for a watch without a cursor store.</summary>
+    /// <summary>Returns null for a watch that has neither a cursor store nor a start position.</summary>
     public static StoreCursor? For(StoreEngine engine, StoreWatchOptions options, ulong scope) =>
-        SavedPosition.For(options.CursorStore, options.CursorName) is { } saved
+        SavedPosition.For(options.CursorStore, options.CursorName, options.StartPosition) is { } saved
             ? new(engine, options, saved, scope)
             : null;
 
@@ -26,7 +26,7 @@ internal sealed class StoreCursor(StoreEngine engine, StoreWatchOptions options,
     }
 
     /// <summary>Returns the revision from which the watch continues; null if it must begin with a snapshot.</summary>
-    /// <param name="start">The result if no position is saved.</param>
+    /// <param name="start">The result if there is no position.</param>
     /// <param name="cancellationToken">Cancels the operation.</param>
     /// <exception cref="StoreResetException">The store was reset, and the options allow no snapshot.</exception>
     public async ValueTask<long?> ResumeAsync(long? start, CancellationToken cancellationToken)

@@ -52,6 +52,7 @@ internal sealed class StoreWatch : IStoreWatch
         var cursor = StoreCursor.For(_engine, _options, scope);
         long? start = _options.SnapshotFirst ? null : _start;
         start = cursor is null ? start : await cursor.ResumeAsync(start, cancellationToken);
+        cursor = _options.CursorStore is null ? null : cursor;
         using var held = new HeldResult(_engine);
         for (; ; start = null)
         {

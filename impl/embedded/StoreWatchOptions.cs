@@ -19,6 +19,9 @@ public sealed record StoreWatchOptions
     /// <remarks>If the revision is in the future, the watch waits for it.</remarks>
     public long StartRevision { get; init; }
 
+    /// <inheritdoc cref="ClientWatchOptions.StartPosition"/>
+    public WatchPosition? StartPosition { get; init; }
+
     /// <summary>Gets a value that indicates whether the watch begins with a snapshot of the range.</summary>
     /// <remarks>
     /// If <see langword="true"/>, the first response has a <see cref="StoreWatchResponse.Snapshot"/>, and the watch
@@ -42,7 +45,7 @@ public sealed record StoreWatchOptions
     /// </summary>
     /// <remarks>
     /// <para>
-    /// A saved position overrides <see cref="StartRevision"/> and <see cref="SnapshotFirst"/>. If the store no longer
+    /// A saved position overrides all other options that choose where the watch starts. If the store no longer
     /// has the history of that position, the watch reports a reset. If the position was saved for another range or
     /// filter, the watch begins with a snapshot. Without <see cref="SnapshotFirst"/> or <see cref="Resync"/>, it throws
     /// an <see cref="InvalidOperationException"/> instead.
@@ -77,6 +80,7 @@ public sealed record StoreWatchOptions
         Key = Range.Key.ToWire(),
         RangeEnd = Range.End.ToWire(),
         StartRevision = StartRevision,
+        StartPosition = StartPosition,
         SnapshotFirst = SnapshotFirst,
         Resync = Resync,
         CursorStore = CursorStore,

@@ -39,8 +39,8 @@ public sealed class StoreWatchResponse
 
     /// <summary>Gets the position from which a watch continues after this response.</summary>
     /// <remarks>
-    /// For exactly-once processing, write it in the same transaction as your results, and return it from
-    /// <see cref="IWatchCursorStore.LoadAsync"/>. A response that you create has a position that names no history.
+    /// For exactly-once processing, write it in the same transaction as your results, and pass it as
+    /// <see cref="StoreWatchOptions.StartPosition"/>. A response that you create has a position that names no history.
     /// </remarks>
     public WatchPosition Position
     {

@@ -71,6 +71,9 @@ internal abstract record Step
         /// <summary>Whether a watch of the client saves its position.</summary>
         public bool SavesCursor { get; init; }
 
+        /// <summary>Whether a watch without a cursor resumes from the position of its last response.</summary>
+        public bool PassesPosition { get; init; }
+
         public int Shift { get; init; }
 
         public RelativeRevision? From { get; init; }

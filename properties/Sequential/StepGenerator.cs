@@ -157,6 +157,7 @@ internal sealed class StepGenerator(WorkloadRandom random, TargetKind target, Ma
         {
             RequireLeader = !isPlain && random.Chance("leader", 15),
             SavesCursor = !isPlain && random.Chance("cursor", 40),
+            PassesPosition = random.Chance("position", 60),
             ChoosesId = !isPlain && random.Chance("id", 30),
             Borrows = random.Chance("borrow", 50),
             Shift = random.OneOf("shift", [0, 0, 1, 7]),

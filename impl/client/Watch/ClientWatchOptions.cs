@@ -26,6 +26,21 @@ public sealed record ClientWatchOptions
     /// </remarks>
     public long StartRevision { get; init; }
 
+    /// <summary>Gets the position at which the watch starts, such as the <c>Position</c> of a response.</summary>
+    /// <remarks>
+    /// <para>
+    /// The position overrides <see cref="StartRevision"/>, <see cref="SnapshotFirst"/> and similar options, unless it
+    /// is <see langword="null"/> or its revision is 0. A position in the <see cref="CursorStore"/> overrides this one.
+    /// </para>
+    /// <para>
+    /// The watch checks the position as it checks a saved one. If the store doesn't have the history of the position,
+    /// the watch reports a reset. If the position belongs to another range, namespace or filter, the watch begins with
+    /// a snapshot. Without <see cref="SnapshotFirst"/> or <see cref="Resync"/>, it throws an
+    /// <see cref="InvalidOperationException"/> instead.
+    /// </para>
+    /// </remarks>
+    public WatchPosition? StartPosition { get; init; }
+
     /// <summary>
     /// Gets a value that indicates whether the watch begins with the most recently modified key of the range.
     /// </summary>

@@ -19,7 +19,8 @@ internal sealed class ConsumerFeed(
     Func<RangeRequest, bool, CancellationToken, Task<RangeResponse>> readSnapshot)
 {
     private readonly ProgressRequests _progress = new();
-    private readonly SavedPosition? _saved = SavedPosition.For(options.CursorStore, options.CursorName);
+    private readonly SavedPosition? _saved =
+        SavedPosition.For(options.CursorStore, options.CursorName, options.StartPosition);
     private readonly ulong _scope = options.Scope;
     private bool _wasCreated;
 

@@ -2,14 +2,18 @@ using System.Runtime.CompilerServices;
 
 namespace Vigil.Client;
 
-/// <summary>The position of one watch in a cursor store. Not thread-safe.</summary>
-internal sealed class SavedPosition(IWatchCursorStore cursors, string name)
+/// <summary>The position of one watch, from its cursor store or from its options. Not thread-safe.</summary>
+internal sealed class SavedPosition(IWatchCursorStore? cursors, string name, WatchPosition? start)
 {
+    /// <summary>The position in the cursor store; null if there is none.</summary>
     private WatchPosition? _last;
 
-    /// <summary>Returns null for a watch without a cursor store.</summary>
-    public static SavedPosition? For(IWatchCursorStore? cursors, string name) =>
-        cursors is null ? null : new(cursors, name);
+    /// <summary>Returns null for a watch that has neither a cursor store nor a start position.</summary>
+    public static SavedPosition? For(IWatchCursorStore? cursors, string name, WatchPosition? start) =>
+        cursors is null && !IsStart(start) ? null : new(cursors, name, IsStart(start) ? start : null);
+
+    /// <summary>Whether the start position in a watch's options names a revision.</summary>
+    public static bool IsStart(WatchPosition? start) => start is { NextRevision: > 0 };
 
     /// <exception cref="ArgumentException">The options of a watch have a cursor store, but no name.</exception>
     public static void Check(
@@ -21,17 +25,18 @@ internal sealed class SavedPosition(IWatchCursorStore cursors, string name)
         }
     }
 
-    /// <summary>Loads the position; null if none is saved.</summary>
+    /// <summary>Loads the saved position, or else the start position; null if there is neither.</summary>
     /// <param name="startRevision">The start revision in the watch's options, which may be in the future.</param>
     /// <param name="cancellationToken">Cancels the operation.</param>
     public async ValueTask<WatchPosition?> LoadAsync(long startRevision, CancellationToken cancellationToken)
     {
-        _last = await cursors.LoadAsync(name, cancellationToken);
+        _last = cursors is null ? null : await cursors.LoadAsync(name, cancellationToken);
+        var position = _last ?? start;
 
         // Any other position follows a revision that has existed.
-        return _last is { NextRevision: var next and > 0 } && _last.Store == default && next != startRevision
-            ? _last with { Store = new StoreMark(ClusterId: 0, next - 1) }
-            : _last;
+        return position is { NextRevision: var next and > 0 } && position.Store == default && next != startRevision
+            ? position with { Store = new StoreMark(ClusterId: 0, next - 1) }
+            : position;
     }
 
     /// <summary>Checks whether a watch can continue from a position. Otherwise, it needs a snapshot.</summary>
@@ -42,14 +47,15 @@ internal sealed class SavedPosition(IWatchCursorStore cursors, string name)
         return fits || allowsSnapshot
             ? fits
             : throw new InvalidOperationException(
-                $"The position '{name}' was saved by a watch with another range, namespace or filter, so this watch"
-                + " would miss changes. Set SnapshotFirst or Resync, or use another CursorName.");
+                $"{(_last is null ? "StartPosition" : $"The position '{name}'")} belongs to a watch with another range,"
+                + " namespace or filter, so this watch would miss changes. Set SnapshotFirst or Resync, or use another"
+                + $" {(_last is null ? "position" : "CursorName")}.");
     }
 
     /// <summary>Saves a position, unless it is saved already.</summary>
     public async ValueTask SaveAsync(WatchPosition position, CancellationToken cancellationToken)
     {
-        if (position != _last)
+        if (cursors is not null && position != _last)
         {
             await cursors.SaveAsync(name, position, cancellationToken);
             _last = position;

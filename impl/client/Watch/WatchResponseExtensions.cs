@@ -8,7 +8,7 @@ public static class WatchResponseExtensions
     extension(WatchResponse response)
     {
         /// <summary>Gets the position from which a watch continues after this response.</summary>
-        /// <remarks>See <see cref="ClientWatchOptions.CursorStore"/> for how to save it with your results.</remarks>
+        /// <remarks>To continue there, pass it as <see cref="ClientWatchOptions.StartPosition"/>.</remarks>
         /// <exception cref="InvalidOperationException">No watch of a client has delivered the response.</exception>
         public WatchPosition Position => response.ClientPosition as WatchPosition
             ?? throw new InvalidOperationException("Only a response that VigilClient has delivered has a position.");

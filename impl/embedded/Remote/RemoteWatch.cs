@@ -17,7 +17,9 @@ internal sealed class RemoteWatch : IStoreWatch
     public RemoteWatch(RemoteConnection connection, StoreWatchOptions options)
     {
         (_connection, _options) = (connection, options);
-        _start = options is { StartRevision: 0, SnapshotFirst: false } ? connection.Client.WatchStarts.Add() : null;
+        _start = options is { StartRevision: 0, SnapshotFirst: false } && !SavedPosition.IsStart(options.StartPosition)
+            ? connection.Client.WatchStarts.Add()
+            : null;
     }
 
     public async IAsyncEnumerable<Event> ReadEventsAsync([EnumeratorCancellation] CancellationToken cancellationToken)

@@ -20,8 +20,12 @@ internal sealed class ClientReader(
     private Enumeration<Api.WatchResponse> _responses = null!;
     private Action<WatchResponse> _record = null!;
     private ReaderCursor? _cursor;
+    private KeptPosition? _position;
 
     public bool HasEnded { get; private set; }
+
+    /// <inheritdoc cref="Step.Watch.PassesPosition"/>
+    public bool PassesPosition { get; init; }
 
     public required SequentialHistory History { get; init; }
 
@@ -44,6 +48,8 @@ internal sealed class ClientReader(
             if (await _responses.ReadAsync(_checker.IsResponseOwed) is { } response)
             {
                 Check(response.ToModel());
+                var hasChanges = response.Snapshot is not null || response.Events.Count > 0;
+                _position = hasChanges ? new($"{response.Position}", _checker.Watch.Next) : _position;
                 return true;
             }
 
@@ -80,6 +86,8 @@ internal sealed class ClientReader(
         // With a saved position, the options are unchanged, because the position must override them.
         await (_cursor is not null && await _cursor.FindResumedAsync(_checker) is { } resumed
             ? StartAsync(resumed, _options)
+            : PassesPosition && _cursor is null && _position is not null
+            ? StartAsync(_checker.ResumeFrom(_position.Next), _options with { StartPosition = _position.Parse() })
             : StartAsync(_checker.ResumeFrom(_checker.Watch.Next), _options.RequireLeader, _cursor is not null));
     }
 

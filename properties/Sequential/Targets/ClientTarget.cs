@@ -59,7 +59,11 @@ internal sealed class ClientTarget(SimWorld world, SequentialCase test, ModelSto
 
     public override Task WatchAsync(WatchRequest request, Step.Watch step)
     {
-        var reader = new ClientReader(world, _client, test.Client, model, usedOptions) { History = History };
+        var reader = new ClientReader(world, _client, test.Client, model, usedOptions)
+        {
+            History = History,
+            PassesPosition = step.PassesPosition,
+        };
         Readers.Add(reader);
         return reader.StartAsync(request, step.RequireLeader, step.SavesCursor);
     }

@@ -14,8 +14,12 @@ internal sealed class EmbeddedReader(
     private Enumeration<object> _responses = null!;
     private Action<WatchResponse> _record = null!;
     private ReaderCursor? _cursor;
+    private KeptPosition? _position;
 
     public bool HasEnded { get; private set; }
+
+    /// <inheritdoc cref="Step.Watch.PassesPosition"/>
+    public bool PassesPosition { get; init; }
 
     public void Start(WatchRequest request, bool savesCursor)
     {
@@ -33,6 +37,7 @@ internal sealed class EmbeddedReader(
             {
                 case StoreWatchResponse response:
                     Check(response.ToModel());
+                    _position = new($"{response.Position}", _checker.Watch.Next);
                     return response.Revision + 1 == _checker.Watch.Next
                         ? true
                         : throw _checker.Watch.Violation(WatchRule.Reliable, $"would resume after {response.Revision}");
@@ -58,6 +63,12 @@ internal sealed class EmbeddedReader(
         if (_cursor is not null && await _cursor.FindResumedAsync(_checker) is { } resumed)
         {
             Start(resumed, _options);
+            return;
+        }
+
+        if (PassesPosition && _cursor is null && _position is not null)
+        {
+            Start(_checker.ResumeFrom(_position.Next), _options with { StartPosition = _position.Parse() });
             return;
         }
 

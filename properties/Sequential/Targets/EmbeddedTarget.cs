@@ -84,7 +84,10 @@ internal sealed class EmbeddedTarget(SimWorld world, SequentialCase test, ModelS
 
     public override Task WatchAsync(WatchRequest request, Step.Watch step)
     {
-        var reader = new EmbeddedReader(world, this, model, step.Borrows, usedOptions);
+        var reader = new EmbeddedReader(world, this, model, step.Borrows, usedOptions)
+        {
+            PassesPosition = step.PassesPosition,
+        };
         Readers.Add(reader);
         reader.Start(request, step.SavesCursor);
         return Task.CompletedTask;

@@ -56,6 +56,38 @@ public abstract class StoreContract : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Milliseconds)]
+    public async Task A_start_position_has_the_checks_of_a_saved_position()
+    {
+        var plain = StoreWatchOptions.For(KeyRange.Prefix("eu/"));
+        var listing = plain with { SnapshotFirst = true, Resync = true };
+        await using var other = VigilStore.CreateInMemory();
+        await other.PutAsync("eu/0", "0");
+        await Store.PutAsync("eu/1", "1");
+        var foreign = (await other.WatchAsync(listing).FirstAsync()).Position;
+        var own = WatchPosition.Parse($"{(await Store.WatchAsync(listing).FirstAsync()).Position}");
+        await Store.PutAsync("eu/2", "2");
+
+        Assert.Equal("eu/2", $"{Assert.Single((await FirstAsync(plain, own)).Events).Kv.Key}");
+        Assert.Equal("eu/2", $"{Assert.Single((await FirstAsync(listing, own)).Events).Kv.Key}");
+        foreach (var lost in (WatchPosition[])[foreign, new(nextRevision: 100)])
+        {
+            await Assert.ThrowsAsync<StoreResetException>(() => FirstAsync(plain, lost));
+            Assert.Equal(2, (await FirstAsync(listing, lost)).Snapshot?.Count);
+        }
+
+        await Assert.ThrowsAsync<InvalidOperationException>(() => FirstAsync(plain with { Range = "eu/2" }, own));
+        Assert.Equal(1, (await FirstAsync(listing with { Range = "eu/2" }, own)).Snapshot?.Count);
+        Assert.Equal(2, (await FirstAsync(listing, new(nextRevision: 0))).Snapshot?.Count);
+
+        var cursors = new MemoryCursorStore();
+        await cursors.SaveAsync("view", own, default);
+        Assert.Single((await FirstAsync(plain with { CursorStore = cursors, CursorName = "view" }, foreign)).Events);
+
+        async Task<StoreWatchResponse> FirstAsync(StoreWatchOptions options, WatchPosition start) =>
+            await Store.WatchAsync(options with { StartPosition = start }).FirstAsync();
+    }
+
+    [Fact(Timeout = Hang.Milliseconds)]
     public async Task Generated_requests_have_the_results_and_events_of_the_core()
     {
         var core = new WatchableStore();
