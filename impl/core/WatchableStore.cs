@@ -331,10 +331,11 @@ public sealed class WatchableStore
 
     /// <summary>Applies a command to the store.</summary>
     /// <remarks>
-    /// This method is deterministic: stores that apply the same commands in the same order have the same state.
+    /// This method is deterministic: stores that apply the same commands in the same order have the same state. If the
+    /// store has a <see cref="Lessor"/>, call <see cref="Lessor.Apply(StoreCommand)"/> instead, so that leases expire.
     /// </remarks>
     /// <exception cref="ArgumentException">The command's operation is not a write.</exception>
-    internal CommandResult Apply(StoreCommand command)
+    public CommandResult Apply(StoreCommand command)
     {
         CommandArguments.Check(command);
         if (command is WriteCommand write)

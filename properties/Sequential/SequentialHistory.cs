@@ -10,9 +10,15 @@ internal sealed class SequentialHistory
 {
     private readonly HistoryRecorder _history = new(new StateClock());
 
+    /// <summary>The requests in the order in which they took effect.</summary>
+    public List<Request> Requests { get; } = [];
+
     /// <summary>Records a call. The runner has compared the store's response with the model's.</summary>
-    public void Add(Request request, Response response) =>
+    public void Add(Request request, Response response)
+    {
+        Requests.Add(request);
         _history.Return(_history.Invoke(client: 0, request), Outcome.Ok(response));
+    }
 
     /// <summary>Records the start of a watch, and returns the callback for its responses.</summary>
     /// <remarks>A snapshot ends the record, because the events after it don't continue those before it.</remarks>

@@ -98,7 +98,7 @@ internal abstract record Step
     /// <summary>Breaks the connections of the watches.</summary>
     internal sealed record Disconnect : Step;
 
-    /// <summary>Restarts the store with its history.</summary>
+    /// <summary>Restarts the store with its history. The core also replays its commands on a snapshot.</summary>
     internal sealed record Restart : Step;
 
     /// <summary>Lets time pass, for progress notifications and automatic compaction.</summary>

@@ -13,7 +13,8 @@ internal static class CommandArguments
         {
             WriteCommand { Op: TxnOp txn } => FindProblem(txn, depth: 0),
             WriteCommand { Op: not (PutOp or DeleteRangeOp) } write => $"{write.Op} is not a write.",
-            _ => null,
+            WriteCommand or CompactCommand or GrantLeaseCommand or RevokeLeaseCommand => null,
+            _ => $"{command.GetType()} is not a write, a compaction, a grant or a revocation.",
         };
         ThrowIfAny(problem, nameof(command));
         if (command is GrantLeaseCommand lease)

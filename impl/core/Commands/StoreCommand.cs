@@ -5,7 +5,20 @@ namespace Vigil.Core;
 /// Stores that apply the same commands in the same order have the same state. The effect of a command depends only on
 /// the command and the state of the store. IDs and times are determined before the command is created.
 /// </remarks>
-public abstract record StoreCommand;
+public abstract record StoreCommand
+{
+    /// <summary>Reads a command from the result of <see cref="ToBytes"/>, of this release or an earlier one.</summary>
+    /// <exception cref="InvalidDataException">The bytes are not a command.</exception>
+    public static StoreCommand Parse(ReadOnlySpan<byte> bytes) => CommandFormat.Read(bytes);
+
+    /// <summary>Serializes the command for a log or for another replica. The bytes have no checksum.</summary>
+    /// <exception cref="ArgumentException">No store can apply the command.</exception>
+    public byte[] ToBytes()
+    {
+        CommandArguments.Check(this);
+        return CommandFormat.Write(this);
+    }
+}
 
 /// <summary>Represents a command that puts a key, deletes keys or runs a transaction.</summary>
 /// <param name="Op">
@@ -15,12 +28,12 @@ public sealed record WriteCommand(Op Op) : StoreCommand;
 
 /// <summary>Represents a command that compacts history, like <see cref="WatchableStore.Compact"/>.</summary>
 /// <param name="Revision">The first revision that stays readable.</param>
-internal sealed record CompactCommand(long Revision) : StoreCommand;
+public sealed record CompactCommand(long Revision) : StoreCommand;
 
 /// <summary>Represents a command that grants a lease, like <see cref="WatchableStore.GrantLease"/>.</summary>
 /// <param name="Id">The ID of the lease, which must not be 0.</param>
 /// <param name="Seconds">The time to live, in seconds.</param>
-internal sealed record GrantLeaseCommand(long Id, long Seconds) : StoreCommand;
+public sealed record GrantLeaseCommand(long Id, long Seconds) : StoreCommand;
 
 /// <summary>Represents a command that revokes a lease, like <see cref="WatchableStore.RevokeLease"/>.</summary>
 /// <param name="Id">The ID of the lease.</param>
@@ -28,7 +41,7 @@ internal sealed record GrantLeaseCommand(long Id, long Seconds) : StoreCommand;
 /// The <see cref="LeaseInfo.Grant"/> number of the lease that has expired. Use 0 to revoke the lease that currently has
 /// the ID, as a client's request does.
 /// </param>
-internal sealed record RevokeLeaseCommand(long Id, long Grant = 0) : StoreCommand;
+public sealed record RevokeLeaseCommand(long Id, long Grant = 0) : StoreCommand;
 
 /// <summary>Represents the result of a command.</summary>
 /// <param name="Error">

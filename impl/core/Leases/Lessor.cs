@@ -1,4 +1,5 @@
 using Vigil.Seams;
+using Vigil.Seams.Hosting;
 
 namespace Vigil.Core;
 
@@ -37,6 +38,15 @@ public sealed class Lessor
     /// </summary>
     /// <param name="store">The store that contains the leases.</param>
     /// <param name="time">The time provider. The lessor uses only its monotonic clock, not its wall clock.</param>
+    /// <remarks>The leases that the store already has get their full time to live.</remarks>
+    public Lessor(WatchableStore store, TimeProvider time)
+        : this(store, time, (IEntropy?)IProcessSeams.Current ?? new OsEntropy())
+    {
+    }
+
+    /// <inheritdoc cref="Lessor(WatchableStore, TimeProvider)"/>
+    /// <param name="store">The store that contains the leases.</param>
+    /// <param name="time">The time provider.</param>
     /// <param name="entropy">The random source that generates lease IDs.</param>
     public Lessor(WatchableStore store, TimeProvider time, IEntropy entropy)
     {
@@ -105,6 +115,11 @@ public sealed class Lessor
     /// <summary>Revokes a lease and deletes its keys at a single revision.</summary>
     public Result<LeaseRevokeResult> Revoke(long id) =>
         Apply(new RevokeLeaseCommand(id), _store.Apply).As<LeaseRevokeResult>();
+
+    /// <summary>Applies a command to the store, and tracks the time of a lease that it grants.</summary>
+    /// <inheritdoc cref="WatchableStore.Apply" path="/exception"/>
+    public CommandResult Apply(StoreCommand command) =>
+        command is GrantLeaseCommand or RevokeLeaseCommand ? Apply(command, _store.Apply) : _store.Apply(command);
 
     /// <summary>Grants or revokes a lease, so that no other thread sees the lease without its deadline.</summary>
     /// <param name="command">The grant or the revocation.</param>
@@ -301,6 +316,14 @@ public sealed class Lessor
 
         return due.Count;
     }
+
+    /// <summary>Returns the commands that revoke expired leases, for a store whose changes go through a log.</summary>
+    /// <param name="leasesMax">The maximum number of commands.</param>
+    /// <remarks>
+    /// The lessor returns each lease once, and doesn't renew it afterward. Apply the commands on every replica.
+    /// </remarks>
+    public IReadOnlyList<RevokeLeaseCommand> TakeExpired(int leasesMax) =>
+        TakeDue(leasesMax).ConvertAll(static lease => new RevokeLeaseCommand(lease.Id, lease.Grant));
 
     private long Now() => _time.GetTimestamp();
 

@@ -87,6 +87,32 @@ internal static class SnapshotFormat
         return new StoreSnapshot(reader.End(), events);
     }
 
+    /// <inheritdoc cref="StoreSnapshot.Load"/>
+    public static StoreSnapshot Read(Stream source)
+    {
+        // Only the length tells where the checksum begins, so a stream without one is read first.
+        List<ReadOnlyMemory<byte>>? buffered = source.CanSeek ? null : [.. ReadParts(source)];
+        var length = buffered?.Sum(static part => (long)part.Length) ?? (source.Length - source.Position);
+        var events = new List<Event>();
+        var reader = new SnapshotReader(length, events.Add);
+        foreach (var part in buffered ?? ReadParts(source))
+        {
+            reader.Add(part.Span);
+        }
+
+        return new StoreSnapshot(reader.End(), events);
+
+        static IEnumerable<ReadOnlyMemory<byte>> ReadParts(Stream source)
+        {
+            for (var count = ChunkBytes; count == ChunkBytes;)
+            {
+                var part = new byte[ChunkBytes];
+                count = source.ReadAtLeast(part, ChunkBytes, throwOnEndOfStream: false);
+                yield return part.AsMemory(0, count);
+            }
+        }
+    }
+
     /// <summary>Checks a snapshot that need not fit in memory. It is read again whenever it is enumerated.</summary>
     /// <param name="parts">The complete snapshot; each part is only valid until the next one is requested.</param>
     /// <param name="length">The length of all parts in bytes.</param>

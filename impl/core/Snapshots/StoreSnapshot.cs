@@ -45,6 +45,26 @@ public sealed class StoreSnapshot
     /// </summary>
     internal (long Count, long Bytes)? Measured { get; init; }
 
+    /// <summary>Reads a snapshot that <see cref="Save"/> has written, in this release or an earlier one.</summary>
+    /// <param name="source">The stream, which is read from its position to its end. It stays open.</param>
+    /// <exception cref="InvalidDataException">The bytes are not a snapshot, or are incomplete or damaged.</exception>
+    public static StoreSnapshot Load(Stream source)
+    {
+        ArgumentNullException.ThrowIfNull(source);
+        return SnapshotFormat.Read(source);
+    }
+
+    /// <summary>Writes the snapshot, with a checksum, in the format of a server's backup file.</summary>
+    /// <param name="target">The stream. It stays open, and is not flushed.</param>
+    public void Save(Stream target)
+    {
+        ArgumentNullException.ThrowIfNull(target);
+        foreach (var part in SnapshotFormat.Write(this))
+        {
+            target.Write(part.Span);
+        }
+    }
+
     /// <summary>
     /// Creates a snapshot that has the same key-value pairs at a later revision, with all earlier history compacted.
     /// </summary>

@@ -10,6 +10,9 @@ internal sealed class CoreTarget(SequentialCase test, ModelStore model, List<obj
 {
     private WatchableStore _store = new(test.ToStoreOptions());
 
+    /// <summary>The state at the last restart, and the number of requests before it.</summary>
+    private (StoreSnapshot Snapshot, int Requests) _saved = (new WatchableStore().ReadSnapshot().Value, 0);
+
     /// <summary>Above the IDs that a stream assigns.</summary>
     private long _chosenId = 1_000_000;
 
@@ -41,16 +44,12 @@ internal sealed class CoreTarget(SequentialCase test, ModelStore model, List<obj
 
     public override Task RestartAsync()
     {
-        var before = (Hash: _store.Hash().Value, Leases: _store.ListLeases().Count);
-        _store = _store.Copy(_store.Options);
-        var after = (Hash: _store.Hash().Value, Leases: _store.ListLeases().Count);
-        var difference =
-            after.Hash != before.Hash ? $"the hash {after.Hash:x8} instead of {before.Hash:x8}"
-            : after.Leases != before.Leases ? $"{after.Leases} leases instead of {before.Leases}"
-            : null;
-        return difference is null
-            ? DisconnectAsync()
-            : throw new BrokenException($"The store from a snapshot has {difference}.");
+        var original = _store;
+        _store = original.Copy(original.Options);
+        RequireSame(original, _store, "a snapshot");
+        RequireSame(original, Replay(), "an earlier snapshot and the later commands");
+        _saved = (_store.ReadSnapshot().Value, History.Requests.Count);
+        return DisconnectAsync();
     }
 
     /// <summary>The store has no clock, so this method does the work of the server's progress timer.</summary>
@@ -58,5 +57,40 @@ internal sealed class CoreTarget(SequentialCase test, ModelStore model, List<obj
     {
         Streams.ForEach(reader => reader.Stream.NotifyProgress());
         return Task.CompletedTask;
+    }
+
+    private static void RequireSame(WatchableStore original, WatchableStore copy, string source)
+    {
+        var before = (Hash: original.Hash().Value, Leases: original.ListLeases().Count);
+        var after = (Hash: copy.Hash().Value, Leases: copy.ListLeases().Count);
+        var difference =
+            after.Hash != before.Hash ? $"the hash {after.Hash:x8} instead of {before.Hash:x8}"
+            : after.Leases != before.Leases ? $"{after.Leases} leases instead of {before.Leases}"
+            : null;
+        if (difference is not null)
+        {
+            throw new BrokenException($"The store from {source} has {difference}.");
+        }
+    }
+
+    private static StoreCommand? ToCommand(Request request) => request switch
+    {
+        KvRequest write and not RangeRequest => new WriteCommand(write.ToOp()),
+        CompactRequest compact => new CompactCommand(compact.Revision),
+        LeaseGrantRequest grant => new GrantLeaseCommand(grant.Id, grant.Seconds),
+        LeaseRevokeRequest revoke => new RevokeLeaseCommand(revoke.Id),
+        _ => null,
+    };
+
+    /// <summary>Does what a replica does that receives a snapshot and then a log.</summary>
+    private WatchableStore Replay()
+    {
+        var replica = new WatchableStore(_saved.Snapshot, _store.Options);
+        foreach (var command in History.Requests.Skip(_saved.Requests).Select(ToCommand).OfType<StoreCommand>())
+        {
+            replica.Apply(StoreCommand.Parse(command.ToBytes()));
+        }
+
+        return replica;
     }
 }

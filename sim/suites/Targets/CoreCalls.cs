@@ -33,13 +33,10 @@ internal static class CoreCalls
     {
         var snapshot = store.ReadSnapshot().ValueOrThrow();
         using var bytes = new MemoryStream();
-        foreach (var part in SnapshotFormat.Write(snapshot))
-        {
-            bytes.Write(part.Span);
-        }
-
+        snapshot.Save(bytes);
+        bytes.Position = 0;
         return bytes.Length == SnapshotFormat.SizeOf(snapshot)
-            ? new WatchableStore(SnapshotFormat.Read(bytes.ToArray()), options)
+            ? new WatchableStore(StoreSnapshot.Load(bytes), options)
             : throw new BrokenException($"A snapshot has {bytes.Length} bytes, which is not its announced size.");
     }
 
