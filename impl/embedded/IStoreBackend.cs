@@ -1,3 +1,5 @@
+using Vigil.Client;
+using Vigil.Client.Caching;
 using Vigil.Client.Leases;
 using Vigil.Core;
 
@@ -49,6 +51,9 @@ internal interface IStoreBackend : IAsyncDisposable
 
     /// <summary>Validates a watch and fixes its start. The name is that of the caller's parameter.</summary>
     IStoreWatch Watch(StoreWatchOptions options, string name);
+
+    /// <summary>Creates the watch of a cache, with options that were validated.</summary>
+    IRangeFeed OpenFeed(StoreWatchOptions options, IWatchHealth health, CancellationToken ending);
 
     /// <inheritdoc cref="WatchableStore.HoldHistory"/>
     /// <returns>Null without retention, and for a remote store, whose protocol has no such request.</returns>

@@ -1,3 +1,5 @@
+using Vigil.Client;
+using Vigil.Client.Caching;
 using Vigil.Client.Leases;
 using Vigil.Core;
 using Vigil.Seams;
@@ -50,6 +52,9 @@ internal sealed class InterleavedBackend(IStoreBackend inner, IProcessSeams proc
 
     public IStoreWatch Watch(StoreWatchOptions options, string name) =>
         new InterleavedWatch(this, inner.Watch(options, name));
+
+    public IRangeFeed OpenFeed(StoreWatchOptions options, IWatchHealth health, CancellationToken ending) =>
+        new InterleavedFeed(this, inner.OpenFeed(options, health, ending));
 
     public HistoryHold? HoldHistory(long? revision) => inner.HoldHistory(revision);
 
@@ -107,6 +112,16 @@ internal sealed class InterleavedBackend(IStoreBackend inner, IProcessSeams proc
         {
             yield return reader.Current;
         }
+    }
+
+    private sealed class InterleavedFeed(InterleavedBackend backend, IRangeFeed feed) : IRangeFeed
+    {
+        public IAsyncEnumerable<Api.WatchResponse> Responses => backend.ReadAsync(feed.Responses);
+
+        public Task RequestProgressAsync() => feed.RequestProgressAsync();
+
+        public Task PauseAsync(int requests, CancellationToken cancellationToken) =>
+            feed.PauseAsync(requests, cancellationToken);
     }
 
     private sealed class InterleavedWatch(InterleavedBackend backend, IStoreWatch watch) : IStoreWatch

@@ -1,3 +1,5 @@
+using Vigil.Client;
+using Vigil.Client.Caching;
 using Vigil.Client.Leases;
 using Vigil.Core;
 using Vigil.Replica;
@@ -68,6 +70,9 @@ internal sealed class LocalBackend(StoreEngine engine) : IStoreBackend
         cancellationToken);
 
     public IStoreWatch Watch(StoreWatchOptions options, string name) => new StoreWatch(engine, options, name);
+
+    public IRangeFeed OpenFeed(StoreWatchOptions options, IWatchHealth health, CancellationToken ending) =>
+        new LocalRangeFeed(new StoreWatch(engine, options, nameof(options)), engine.Time, ending);
 
     /// <remarks>Without retention, nothing would release the hold of an enumerator that is never disposed.</remarks>
     public HistoryHold? HoldHistory(long? revision) =>

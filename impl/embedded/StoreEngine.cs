@@ -28,7 +28,7 @@ internal sealed class StoreEngine : IAsyncDisposable
 
     private StoreEngine(string name, MemberLog? log, VigilStoreOptions options, StoreEnvironment environment)
     {
-        (Name, Options) = (name, options);
+        (Name, Options, Time) = (name, options, environment.Time);
         var seams = new MemberSeams(environment.Time, environment.Entropy, environment.Spawner, (_, e) => Fail(e))
         {
             RetentionTime = options.TimeProvider,
@@ -67,6 +67,9 @@ internal sealed class StoreEngine : IAsyncDisposable
     public string Name { get; }
 
     public VigilStoreOptions Options { get; }
+
+    /// <summary>The clock for waits. Unlike the clock of the options, the application can't stop it.</summary>
+    public TimeProvider Time { get; }
 
     /// <summary>The store, for reads. It has every acknowledged write and no write that could still be lost.</summary>
     public WatchableStore Store { get; }

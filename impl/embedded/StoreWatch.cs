@@ -11,6 +11,9 @@ internal sealed class StoreWatch : IStoreWatch
     private readonly StoreWatchOptions _options;
     private readonly long _start;
 
+    /// <summary>The stream that <see cref="ReadResponsesAsync"/> has opened last.</summary>
+    private volatile WatchStream? _stream;
+
     /// <summary>Fixes the start now, so that no write between this call and the enumeration is missed.</summary>
     /// <param name="engine">The store.</param>
     /// <param name="options">What the watch delivers.</param>
@@ -44,6 +47,9 @@ internal sealed class StoreWatch : IStoreWatch
         }
     }
 
+    /// <summary>Requests a response that has only a position. It is for a watch with one enumeration.</summary>
+    public void RequestProgress() => _stream?.RequestProgress();
+
     /// <summary>Delivers whole revisions and snapshots.</summary>
     public async IAsyncEnumerable<StoreWatchResponse> ReadResponsesAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -58,7 +64,7 @@ internal sealed class StoreWatch : IStoreWatch
         {
             var snapshot = start is null ? await held.ReadAsync(new RangeOp(_options.Range), cancellationToken) : null;
             var next = snapshot?.Revision + 1 ?? start.GetValueOrDefault();
-            using var stream = Open(next, held);
+            using var stream = _stream = Open(next, held);
             if (snapshot is not null)
             {
                 yield return new StoreWatchResponse(snapshot)
@@ -95,6 +101,10 @@ internal sealed class StoreWatch : IStoreWatch
                     stream.ReturnBorrowed();
                     yield return events;
                     await (cursor?.SaveAsync(next, cancellationToken) ?? ValueTask.CompletedTask);
+                }
+                else if (response.Kind == WatchResponseKind.Progress)
+                {
+                    yield return new StoreWatchResponse([]) { Position = new(response.Revision + 1) };
                 }
             }
             while (response.Kind != WatchResponseKind.Canceled);

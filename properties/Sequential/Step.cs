@@ -79,6 +79,9 @@ internal abstract record Step
         public RelativeRevision? From { get; init; }
     }
 
+    /// <summary>Opens a cache with a handler of changes, as a further reader. The core has none.</summary>
+    internal sealed record Cache(KeySpan Keys) : Step;
+
     /// <summary>Reads up to a number of responses.</summary>
     internal sealed record Read(int Reader, [property: Size] int Responses) : Step;
 

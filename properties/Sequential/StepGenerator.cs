@@ -43,6 +43,7 @@ internal sealed class StepGenerator(WorkloadRandom random, TargetKind target, Ma
             (2, () => new Step.Restart()),
             (3, () => new Step.Wait(random.Size(700))),
             (target == TargetKind.Core ? 0 : 1, Expire),
+            (target == TargetKind.Core ? 0 : weights.Watches, () => new Step.Cache(Keys())),
         ];
 
         // Each case omits some kinds of steps, so that the other kinds can build up state.
@@ -51,6 +52,7 @@ internal sealed class StepGenerator(WorkloadRandom random, TargetKind target, Ma
             .Append(Read)
             .ToList();
         List<Step> steps = random.Chance("watches first", 70) ? [Watch(), ReadAll] : [];
+        steps.AddRange(target != TargetKind.Core && random.Chance("cache first", 25) ? [new Step.Cache(_allKeys)] : []);
         steps.AddRange(random.Chance("partial read", 45) ? PartialRead(max.Writes) : []);
         if (random.Chance("fills", 60))
         {

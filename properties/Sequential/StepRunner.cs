@@ -74,6 +74,7 @@ internal sealed class StepRunner(Target target, ModelStore model, SequentialResu
         Step.Scrub scrub => ScrubAsync(scrub),
         Step.Snapshot => _requests.SendAsync(new RangeRequest(KeyRange.All), target.ReadCopyAsync),
         Step.Watch watch => WatchAsync(watch),
+        Step.Cache cache => target.CacheAsync(cache.Keys.ToRange()),
         Step.Read read => ForReadersAsync(read.Reader, reader => ReadAsync(reader, read.Responses)),
         Step.RequestProgress progress => ForReadersAsync(progress.Reader, reader => reader.RequestProgressAsync()),
         Step.Resume resume => ForReadersAsync(resume.Reader, reader => reader.ResumeAsync()),

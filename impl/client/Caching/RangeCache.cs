@@ -31,9 +31,9 @@ public sealed class RangeCache : IAsyncDisposable, IWatchHealth
         ImmutableSortedDictionary.Create<ByteString, KeyValue>(
             Comparer<ByteString>.Create(static (one, other) => one.Span.SequenceCompareTo(other.Span)));
 
-    private readonly VigilClient _client;
     private readonly CancellationTokenSource _ending = new();
-    private readonly WatchHandle _watch;
+    private readonly IRangeFeed _feed;
+    private readonly RangeChangeHandler? _onChanged;
     private readonly WatchOutage _outage;
 
     /// <summary>Guards the fields below.</summary>
@@ -42,23 +42,18 @@ public sealed class RangeCache : IAsyncDisposable, IWatchHealth
     private RangeView _current = new(revision: 0, Nothing);
     private Exception? _failure;
 
+    /// <summary>The view before <see cref="_current"/> while the handler runs; otherwise null.</summary>
+    private RangeView? _handled;
+
     /// <summary>Whether the updates ended before the cache was disposed.</summary>
     private bool _hasFailed;
     private Task _following = Task.CompletedTask;
 
-    private RangeCache(VigilClient client, KeySelector range)
+    private RangeCache(
+        Func<IWatchHealth, CancellationToken, IRangeFeed> open, TimeProvider time, RangeChangeHandler? onChanged)
     {
-        _client = client;
-        _outage = new WatchOutage(client.Time);
-        var options = ClientWatchOptions.For(range) with
-        {
-            SnapshotFirst = true,
-            Resync = true,
-            ProgressNotify = true,
-            NeedsExactProgress = true,
-            Health = this,
-        };
-        _watch = client.Watch(options, _ending.Token);
+        (_outage, _onChanged) = (new WatchOutage(time), onChanged);
+        _feed = open(this, _ending.Token);
     }
 
     /// <summary>Gets the most recent state that the cache has received.</summary>
@@ -102,16 +97,42 @@ public sealed class RangeCache : IAsyncDisposable, IWatchHealth
     /// <param name="cancellationToken">A token that cancels the wait for the first read.</param>
     /// <exception cref="Grpc.Core.RpcException">The range can't be read.</exception>
     public static Task<RangeCache> OpenAsync(
-        VigilClient client, KeySelector range, CancellationToken cancellationToken)
+        VigilClient client, KeySelector range, CancellationToken cancellationToken) =>
+        OpenAsync(client, range, onChanged: null, cancellationToken);
+
+    /// <summary>Creates a cache that also reports each change of its range to a handler.</summary>
+    /// <param name="client">The client that the cache uses to read and watch the range.</param>
+    /// <param name="range">The keys to cache. The cache holds all of them in memory.</param>
+    /// <param name="onChanged">
+    /// The handler, or <see langword="null"/> for none. It has processed the first read when the task completes.
+    /// </param>
+    /// <param name="cancellationToken">A token that cancels the wait for the first read.</param>
+    /// <exception cref="Grpc.Core.RpcException">The range can't be read.</exception>
+    public static Task<RangeCache> OpenAsync(
+        VigilClient client, KeySelector range, RangeChangeHandler? onChanged, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(client);
+        return OpenAsync(
+            (health, ending) => new ClientRangeFeed(client, range, health, ending),
+            client.Time,
+            onChanged,
+            cancellationToken);
+    }
+
+    /// <summary>Creates a cache on any feed. The feed's token is canceled when the cache is disposed.</summary>
+    internal static Task<RangeCache> OpenAsync(
+        Func<IWatchHealth, CancellationToken, IRangeFeed> open,
+        TimeProvider time,
+        RangeChangeHandler? onChanged,
+        CancellationToken cancellationToken)
+    {
         using (CallerContext.Leave())
         {
-            return StartAsync(new RangeCache(client, range), cancellationToken);
+            return StartAsync(new RangeCache(open, time, onChanged), cancellationToken);
         }
     }
 
-    /// <summary>Waits until the cache includes every change up to a revision.</summary>
+    /// <summary>Waits until the cache and its handler have processed every change up to a revision.</summary>
     /// <remarks>
     /// While the cache is reconnecting, this method waits even for a revision that the cache has already reached,
     /// because the store might have been reset in the meantime. <see cref="Current"/> never waits.
@@ -170,9 +191,9 @@ public sealed class RangeCache : IAsyncDisposable, IWatchHealth
         {
             await cache.AwaitAsync(revision: 1, cancellationToken);
         }
-        catch (InvalidOperationException) when (cache.Failure is Grpc.Core.RpcException refusal)
+        catch (InvalidOperationException) when (cache.Failure is { } failure)
         {
-            ExceptionDispatchInfo.Throw(refusal);
+            ExceptionDispatchInfo.Throw(failure);
         }
         catch
         {
@@ -187,9 +208,9 @@ public sealed class RangeCache : IAsyncDisposable, IWatchHealth
     {
         try
         {
-            await foreach (var response in _watch)
+            await foreach (var response in _feed.Responses)
             {
-                Apply(response);
+                await ApplyAsync(response);
             }
         }
         catch (Exception failure)
@@ -199,11 +220,24 @@ public sealed class RangeCache : IAsyncDisposable, IWatchHealth
         }
     }
 
-    private void Apply(WatchResponse response)
+    private async ValueTask ApplyAsync(WatchResponse response)
     {
+        RangeView before, after;
         lock (_gate)
         {
-            _current = After(_current, response);
+            (before, after) = (_current, After(_current, response));
+            (_handled, _current) = (before, after);
+        }
+
+        if (_onChanged is not null && RangeChanges.Of(response, before, after) is var changes
+            && (changes.Count > 0 || before.Revision == 0))
+        {
+            await _onChanged(after, changes, _ending.Token);
+        }
+
+        lock (_gate)
+        {
+            _handled = null;
             if (response.Snapshot is not null)
             {
                 _outage.Connected();
@@ -219,7 +253,7 @@ public sealed class RangeCache : IAsyncDisposable, IWatchHealth
         RangeView view;
         lock (_gate)
         {
-            view = _current;
+            view = Handled;
             released = _waiters.FindAll(waiter => Includes(waiter.Revision) || waiter.Reset is not null);
             _waiters.RemoveAll(released.Contains);
         }
@@ -227,8 +261,11 @@ public sealed class RangeCache : IAsyncDisposable, IWatchHealth
         released.ForEach(waiter => waiter.Complete(view));
     }
 
-    /// <summary>Whether the current view is known to include a revision; requires the lock.</summary>
-    private bool Includes(long revision) => _current.Revision >= revision && !_outage.IsActive;
+    /// <summary>The latest view that the handler has processed; requires the lock.</summary>
+    private RangeView Handled => _handled ?? _current;
+
+    /// <summary>Whether that view is known to include a revision; requires the lock.</summary>
+    private bool Includes(long revision) => Handled.Revision >= revision && !_outage.IsActive;
 
     private RangeView After(RangeView view, WatchResponse response)
     {
@@ -282,7 +319,7 @@ public sealed class RangeCache : IAsyncDisposable, IWatchHealth
             ThrowIfFailed();
             if (Includes(revision))
             {
-                return _current;
+                return Handled;
             }
 
             if (_failure is not null)
@@ -300,7 +337,7 @@ public sealed class RangeCache : IAsyncDisposable, IWatchHealth
             using var asking = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             for (var times = 1; !waiter.Reached.Task.IsCompleted; times++)
             {
-                await _watch.RequestProgressAsync();
+                await _feed.RequestProgressAsync();
                 await Task.WhenAny(waiter.Reached.Task, PauseAsync(times, asking.Token));
                 cancellationToken.ThrowIfCancellationRequested();
             }
@@ -325,7 +362,7 @@ public sealed class RangeCache : IAsyncDisposable, IWatchHealth
     /// context first.
     /// </remarks>
     private async Task PauseAsync(int times, CancellationToken cancellationToken) =>
-        await _client.PauseAsync(times, cancellationToken);
+        await _feed.PauseAsync(times, cancellationToken);
 
     /// <summary>Requires the lock.</summary>
     private void ThrowIfFailed()

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Vigil.Client;
+using Vigil.Client.Caching;
 using Vigil.Client.Leases;
 using Vigil.Core;
 using Vigil.Replica;
@@ -110,6 +111,9 @@ internal sealed class RemoteBackend(RemoteConnection connection) : IStoreBackend
         return new RemoteWatch(connection, options);
     }
 
+    public IRangeFeed OpenFeed(StoreWatchOptions options, IWatchHealth health, CancellationToken ending) =>
+        new RemoteFeed(connection, options.ForClient().Range, health, ending);
+
     public Task<long> ReadOldestRevisionAsync(Bytes key, CancellationToken cancellationToken) =>
         connection.CallAsync(new RemoteHistory(this, connection, key).ReadOldestRevisionAsync, cancellationToken);
 
@@ -184,5 +188,14 @@ internal sealed class RemoteBackend(RemoteConnection connection) : IStoreBackend
             // A user who may not list the alarms can still be served.
             return [];
         }
+    }
+
+    /// <summary>The client's watch for a cache, which ends and fails like the other calls of the store.</summary>
+    private sealed class RemoteFeed(
+        RemoteConnection connection, KeySelector range, IWatchHealth health, CancellationToken ending)
+        : ClientRangeFeed(connection.Client, range, health, CancellationToken.None)
+    {
+        public override IAsyncEnumerable<Api.WatchResponse> Responses =>
+            connection.StreamAsync(_ => base.Responses, ending);
     }
 }

@@ -12,7 +12,7 @@ internal sealed class ClientReader(
     : IWatchReader
 {
     /// <summary>An upper bound for the encoded size of an event and a header, without keys and values.</summary>
-    private const int EventBytes = 120;
+    public const int EventBytes = 120;
 
     private LibraryWatchChecker _checker = null!;
     private ClientWatchOptions _options = null!;

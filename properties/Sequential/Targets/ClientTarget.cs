@@ -1,4 +1,5 @@
 using Vigil.Client;
+using Vigil.Client.Caching;
 using Vigil.Core;
 using Vigil.Model;
 using Vigil.Server;
@@ -66,6 +67,18 @@ internal sealed class ClientTarget(SimWorld world, SequentialCase test, ModelSto
         };
         Readers.Add(reader);
         return reader.StartAsync(request, step.RequireLeader, step.SavesCursor);
+    }
+
+    public override Task CacheAsync(Model.KeyRange range)
+    {
+        var keys = new WatchRequest(range).ToClient().Range;
+        var reader = new CacheReader(
+            world, model, range, handler => RangeCache.OpenAsync(_client, keys, handler, CancellationToken.None))
+        {
+            MaxRevisionBytes = test.Client.FragmentedBytesMax,
+        };
+        Readers.Add(reader);
+        return reader.StartAsync();
     }
 
     /// <remarks>The wait is shorter than the default backoff, so the next writes precede the reconnects.</remarks>

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
+using Vigil.Client.Caching;
 using Vigil.Core;
 using Vigil.Embedded;
 using Vigil.Model;
@@ -91,6 +92,14 @@ internal sealed class EmbeddedTarget(SimWorld world, SequentialCase test, ModelS
         Readers.Add(reader);
         reader.Start(request, step.SavesCursor);
         return Task.CompletedTask;
+    }
+
+    public override Task CacheAsync(Model.KeyRange range)
+    {
+        var keys = new WatchRequest(range).ToEmbedded().Range;
+        var reader = new CacheReader(world, model, range, handler => RangeCache.OpenAsync(Api, keys, handler));
+        Readers.Add(reader);
+        return reader.StartAsync();
     }
 
     public override async Task RestartAsync()

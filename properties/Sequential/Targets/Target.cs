@@ -45,6 +45,9 @@ internal abstract class Target : IStoreTarget
     /// <summary>Starts one of the watches of a step.</summary>
     public abstract Task WatchAsync(WatchRequest request, Step.Watch step);
 
+    /// <inheritdoc cref="Step.Cache"/>
+    public virtual Task CacheAsync(Model.KeyRange range) => Task.CompletedTask;
+
     /// <inheritdoc cref="Step.Cancel"/>
     public virtual async Task CancelAsync(Step.Cancel step)
     {

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
+using Vigil.Client.Caching;
 using Vigil.Core;
 using Vigil.Embedded;
 using Vigil.Embedded.Hosting;
@@ -22,6 +23,22 @@ public sealed class EmbeddedWatchTests
         .Operation(watches => watches.Fail()).OnThread(1)
         .WithMaxCalls(before: 1, perThread: 2, after: 0)
         .CheckInvariantAsync(watches => watches.AssertCaughtUp());
+
+    [Simulated(Executions = 30)]
+    public Task A_cache_has_the_write_that_a_caller_waits_for() => Concurrently
+        .Test(() => VigilStore.CreateInMemory(new() { Limits = SmallStore.Options }))
+        .Operation(Inputs.Keys, (store, key) => WriteThroughCacheAsync(store, key), "Write")
+        .WithoutValues()
+        .WithMaxCalls(before: 0, perThread: 1, after: 0)
+        .CheckAsync();
+
+    private static async Task WriteThroughCacheAsync(VigilStore store, Bytes key)
+    {
+        await using var cache = await RangeCache.OpenAsync(store, "a");
+        var put = await store.PutAsync(key, "x");
+        var view = await cache.WaitForAsync(put.Revision, CancellationToken.None);
+        Assert.True(key != "a" || view.Find("a")?.ModRevision >= put.Revision);
+    }
 
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "Fail")]
     private static extern void FailEngine(StoreEngine engine, Exception failure);

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Vigil.Client;
+using Vigil.Client.Caching;
 using Vigil.Core;
 using Vigil.Embedded;
 using Vigil.Tests.Impl.Client;
@@ -85,6 +86,32 @@ public abstract class StoreContract : IAsyncLifetime
 
         async Task<StoreWatchResponse> FirstAsync(StoreWatchOptions options, WatchPosition start) =>
             await Store.WatchAsync(options with { StartPosition = start }).FirstAsync();
+    }
+
+    [Fact(Timeout = Hang.Milliseconds)]
+    public async Task A_cache_reports_each_change_before_a_wait_returns_and_fails_with_its_store()
+    {
+        List<string> seen = [];
+        await Store.PutAsync("eu/1", "a");
+        await using var cache = await RangeCache.OpenAsync(Store, KeyRange.Prefix("eu/"), async (_, changes, _) =>
+        {
+            await Task.Yield();
+            seen.AddRange(changes.Select(static one => $"{one.Type} over {one.PrevKv?.Value.ToStringUtf8()}"));
+        });
+        Assert.Equal(["Put over "], seen);
+
+        await Store.PutAsync("eu/1", "b");
+        await Store.DeleteAsync("eu/1");
+        var outside = await Store.PutAsync("us/1", "c");
+
+        Assert.Equal(0, (await cache.WaitForAsync(outside.Revision, default)).Count);
+        Assert.Equal(["Put over ", "Put over a", "Delete over b"], seen);
+        await Assert.ThrowsAsync<FormatException>(
+            () => RangeCache.OpenAsync(Store, "eu/1", static (_, _, _) => throw new FormatException()));
+
+        await Store.DisposeAsync();
+        var ended = await Assert.ThrowsAsync<InvalidOperationException>(() => cache.WaitForAsync(100, default));
+        Assert.IsType<ObjectDisposedException>(ended.InnerException);
     }
 
     [Fact(Timeout = Hang.Milliseconds)]
