@@ -103,11 +103,19 @@ internal static class LogOpener
         await ClearAsync(disk);
         var atomicWriter = new AtomicFileWriter(disk, options);
         await atomicWriter.SyncNamesAsync();
-        using var values = new ValueFiles(disk, atomicWriter);
-        await BeginLogAsync(disk, atomicWriter, identity, await write(values), options);
+        try
+        {
+            using var values = new ValueFiles(disk, atomicWriter);
+            await BeginLogAsync(disk, atomicWriter, identity, await write(values), options);
+            await IdentityFile.WriteAsync(atomicWriter, FileNames.UnfinishedCopy, identity);
+        }
+        catch
+        {
+            await AbandonCopyAsync(disk);
+            throw;
+        }
 
         // One rename removes the mark and adds the identity, so the directory always has exactly one of them.
-        await IdentityFile.WriteAsync(atomicWriter, FileNames.UnfinishedCopy, identity);
         await disk.RenameAsync(FileNames.UnfinishedCopy, FileNames.Identity);
         await atomicWriter.SyncNamesAsync();
     }
@@ -192,6 +200,19 @@ internal static class LogOpener
             HardState = first.HardState,
         };
         (await SegmentWriter.CreateAsync(disk, atomicWriter, header, options)).Dispose();
+    }
+
+    /// <summary>Frees the space of a failed copy. Its mark stays, so that it can't be opened as a new store.</summary>
+    private static async ValueTask AbandonCopyAsync(IDisk disk)
+    {
+        try
+        {
+            await ClearAsync(disk);
+        }
+        catch (IOException)
+        {
+            // The caller reports why the copy has failed. The next attempt deletes the remaining files.
+        }
     }
 
     private static async ValueTask CheckTargetAsync(IDisk disk)

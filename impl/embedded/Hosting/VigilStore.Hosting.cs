@@ -55,8 +55,8 @@ public sealed partial class VigilStore
     /// <param name="cancellationToken">A token that cancels the operation.</param>
     /// <returns>The revision of the copy, which includes all writes that completed before this call.</returns>
     /// <remarks>
-    /// A copy that has not finished can't be opened, and you can repeat the call with the same directory. To check a
-    /// copy, open it with <see cref="VigilStoreOptions.ReadOnly"/>. Opening it without that option restores it.
+    /// A copy that fails frees its disk space. It can't be opened, and you can repeat the call with the same directory.
+    /// To check a copy, open it with <see cref="VigilStoreOptions.ReadOnly"/>. Opening it for writing restores it.
     /// </remarks>
     /// <exception cref="StorageException">The directory is not empty, or a file is unreadable.</exception>
     /// <exception cref="IOException">The directory cannot be created or written.</exception>

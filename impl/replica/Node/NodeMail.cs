@@ -52,6 +52,7 @@ internal sealed record StorageFailed(Exception Cause) : INodeMail
     {
         StorageException => new StorageException(Cause.Message, Cause),
         IOException => new IOException($"A snapshot could not be written: {Cause.Message}", Cause),
+        OutOfMemoryException => new InsufficientMemoryException("There is too little memory for a snapshot.", Cause),
         _ => new UnreachableException("A snapshot could not be taken.", Cause),
     };
 }

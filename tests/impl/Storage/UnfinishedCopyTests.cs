@@ -64,6 +64,24 @@ public sealed class UnfinishedCopyTests
         }
     }
 
+    [Theory]
+    [InlineData("restore")]
+    [InlineData("backup")]
+    public async Task A_copy_that_fills_its_disk_frees_the_space(string operation)
+    {
+        await using var source = VigilStore.CreateInMemory();
+        await Task.WhenAll(Keys.Select(key => source.PutAsync(key, new byte[10_000])));
+        var copy = CopyOf(((LocalBackend)source.Backend).Engine, operation);
+        var whole = new DiskImage("copy");
+        OnDisk.Run(whole, copy);
+        var full = new DiskImage("copy") { Faults = new() { CapacityBytes = whole.UsedBytes - 1 } };
+
+        Assert.IsAssignableFrom<IOException>(OnDisk.Try(full, copy));
+
+        Assert.Equal([FileNames.UnfinishedCopy], full.Names);
+        Assert.InRange(full.UsedBytes, 0, 512);
+    }
+
     /// <summary>Older builds leave such files after an interrupted restore.</summary>
     [Theory]
     [InlineData("0000000000000001.val")]
