@@ -17,7 +17,7 @@ public sealed class EtcdApp
     public VigilClient Client => field ??= Connect(new VigilClientOptions());
 
     /// <summary>Gets an invoker for generated gRPC clients. It sends calls to the members in turn.</summary>
-    public CallInvoker Invoker => field ??= new RoundRobinInvoker(ConnectToEachMember());
+    public CallInvoker Invoker => field ??= new RoundRobinInvoker(ConnectToEachMember(Process.MaxReceiveMessageSize));
 
     /// <summary>Gets the URL of each member, for any gRPC client that opens sockets.</summary>
     /// <exception cref="InvalidOperationException">The test runs in fast mode.</exception>
@@ -53,6 +53,8 @@ public sealed class EtcdApp
     }
 
     /// <summary>Returns a new connection to each member.</summary>
-    internal CallInvoker[] ConnectToEachMember() =>
-        [.. _world.Host is null ? _members.Select(Process.Connect) : Urls.Select(SocketClients.Open)];
+    /// <param name="maxReceiveBytes">The limit for responses in fast mode. Vigil's client has none.</param>
+    internal CallInvoker[] ConnectToEachMember(int? maxReceiveBytes = null) => _world.Host is null
+        ? [.. _members.Select(member => Process.ConnectWithLimit(member, maxReceiveBytes))]
+        : [.. Urls.Select(SocketClients.Open)];
 }

@@ -51,9 +51,12 @@ internal sealed class ListServer(string bug) : KV.KVBase
             CancellationToken stop)
         {
             await requests.MoveNext(stop);
-            var changes = store.WatchAsync(requests.Current.CreateRequest).GetAsyncEnumerator(stop);
-            var delivered = Math.Max(1, requests.Current.CreateRequest.StartRevision - 1);
-            await SendAsync(new() { Header = new(), Created = true });
+            var (watch, now) = (requests.Current.CreateRequest, (await store.RangeAsync(new())).Header);
+            await SendAsync(new() { Header = now, Created = true });
+            now = bug == "late start" ? (await store.RangeAsync(new())).Header : now;
+            var start = watch.StartRevision > 0 ? watch.StartRevision : now.Revision + 1;
+            var changes = store.WatchAsync(new(watch) { StartRevision = start }).GetAsyncEnumerator(stop);
+            var delivered = Math.Max(1, start - 1);
             var (change, request) = (changes.MoveNextAsync().AsTask(), requests.MoveNext(stop));
             while (await await Task.WhenAny(change, request))
             {

@@ -10,6 +10,9 @@ namespace Vigil.Tests.Etcd;
 /// <summary>The conformance check of a server, with Vigil's own services or a small server as a user's.</summary>
 public sealed class ServerCheckTests
 {
+    private const AdapterFeatures OfListServer =
+        AdapterFeatures.FutureRevisions | AdapterFeatures.ProgressRequests | AdapterFeatures.WatchFromNow;
+
     [Fact]
     [Trait("Category", "Slow")]
     public void A_complete_server_passes_with_nothing_left_out()
@@ -50,12 +53,17 @@ public sealed class ServerCheckTests
     public void A_server_that_waits_is_told_why(string bug, string end) =>
         Assert.EndsWith(end, Search(bug, executions: 1_000).Failure?.Message, StringComparison.Ordinal);
 
+    [Fact]
+    [Trait("Category", "Slow")]
+    public void A_watch_that_reads_its_start_after_it_has_written_created_has_a_gap() =>
+        Assert.Contains("has a gap", Search("late start", 1_000).Failure?.Message, StringComparison.Ordinal);
+
     private static SimulationResult Search(string bug, int executions) => Simulation.Search(
         new() { Executions = executions, ShrinkExecutionsMax = 0 },
         world => EtcdProperties.CheckServicesAsync(
             world,
             new ListServer(bug).Bind,
-            new() { Excluded = ~(AdapterFeatures.FutureRevisions | AdapterFeatures.ProgressRequests) }));
+            new() { Excluded = ~OfListServer }));
 
     private static SimulationResult Search(bool keepsData, ConformanceOptions options) =>
         Simulation.Search(new() { Executions = 200, ShrinkExecutionsMax = 0 }, world =>

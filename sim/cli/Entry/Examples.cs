@@ -37,7 +37,7 @@ internal static class Examples
         ["replay"] =
         [
             "replay failures/RepeatAfterSync-*.schedule.json",
-            "replay --seed 0x3 --mutant RepeatAfterSync",
+            "replay --seed 0x1 --mutant RepeatAfterSync",
             "replay MyTests.dll --filter Cache --seed 0x2a --from 0x1",
             "replay --debug failures/MyTests_Cache.schedule.json",
             "replay --debug --step 7 failures/RepeatAfterSync-*.schedule.json",

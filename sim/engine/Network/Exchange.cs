@@ -9,6 +9,7 @@ internal sealed class Exchange
     private readonly Connection _connection;
     private readonly CancellationTokenSource _serverCanceled = new();
     private List<IDisposable>? _resources;
+    private ITimer? _deadline;
     private bool _isAccepted;
     private bool _isClientDone;
     private bool _isServerDone;
@@ -26,6 +27,12 @@ internal sealed class Exchange
         Requests.OnArrival = Arrived;
     }
 
+    /// <summary>The longest time that a timer supports.</summary>
+    public static TimeSpan MaxTimeout => TimeSpan.FromMilliseconds(uint.MaxValue - 1L);
+
+    /// <summary>The status of a call whose deadline has passed.</summary>
+    public static Status OutOfTime => new(StatusCode.DeadlineExceeded, "Deadline Exceeded");
+
     public string Method { get; }
 
     /// <summary>The metadata that the client sent.</summary>
@@ -33,6 +40,18 @@ internal sealed class Exchange
 
     /// <summary>The time from the start of the call to its deadline; zero for no deadline.</summary>
     public TimeSpan Timeout { get; set; }
+
+    /// <summary>The deadline by the server's clock, counted from the arrival of the call; null for none.</summary>
+    public DateTimeOffset? Deadline { get; private set; }
+
+    /// <summary>The metadata that the server sends with its first frame; null for none.</summary>
+    public Metadata? ResponseHeaders { get; set; }
+
+    /// <summary>The metadata that the server sends with the status; null for none.</summary>
+    public Metadata? Trailers { get; set; }
+
+    /// <summary>Whether the service has returned, or knows that the call was canceled.</summary>
+    public bool IsOverAtServer => _isServerDone || _serverCanceled.IsCancellationRequested;
 
     /// <summary>Stands between the client and the server with its callbacks; null for no interceptor.</summary>
     public Interceptor? Interceptor { get; set; }
@@ -57,7 +76,8 @@ internal sealed class Exchange
     public string ServerName => _connection.Server.Name;
 
     /// <summary>
-    /// Canceled when the server learns that the client canceled the call, or when the connection breaks.
+    /// Canceled when the server learns that the client canceled the call, at the deadline, or when the connection
+    /// breaks.
     /// </summary>
     public CancellationToken ServerToken => _serverCanceled.Token;
 
@@ -99,6 +119,8 @@ internal sealed class Exchange
     {
         Responses.Put(Frame.Trailers(status, payload) with { PartBytes = partBytes });
         Requests.Break(new Status(StatusCode.Cancelled, "The server has ended the call."));
+        Responses.EndWrites(status);
+        _deadline?.Dispose();
         _isServerDone = true;
         DisposeIfSent();
         ForgetWhenDone();
@@ -107,7 +129,13 @@ internal sealed class Exchange
     /// <summary>
     /// Called when the service cancels a write: .NET then resets the stream, and the status of the call is lost.
     /// </summary>
-    public void ResetAtServer() => CancelAtServer(new Status(StatusCode.Cancelled, "The server reset the stream."));
+    public void ResetAtServer()
+    {
+        if (!IsOverAtServer)
+        {
+            CancelAtServer(new Status(StatusCode.Cancelled, "The server reset the stream."));
+        }
+    }
 
     /// <summary>Resets the stream, as Kestrel does for an aborted request. An upload is rejected instead.</summary>
     public void AbortAtServer()
@@ -159,12 +187,24 @@ internal sealed class Exchange
         else if (!_isAccepted && _connection.Server.IsAlive)
         {
             _isAccepted = true;
+            SetDeadline(_connection.Server.Clock);
             _connection.Network.Accept(_connection.Server, this);
+        }
+    }
+
+    private void SetDeadline(TimeProvider clock)
+    {
+        if (Timeout > TimeSpan.Zero && Timeout <= MaxTimeout)
+        {
+            Deadline = clock.GetUtcNow() + Timeout;
+            _deadline = clock.CreateTimer(
+                _ => CancelAtServer(OutOfTime), null, Timeout, System.Threading.Timeout.InfiniteTimeSpan);
         }
     }
 
     private void CancelAtServer(Status status)
     {
+        _deadline?.Dispose();
         Requests.Break(status);
 
         // Runs the callbacks that the service has registered, in this step. Writes fail from here on, not before.

@@ -34,7 +34,7 @@ internal sealed class Pipe
     private TaskCompletionSource? _writer;
     private ITimer? _timer;
     private bool _isArriving;
-    private bool _hasBegun;
+    private bool _hasArrived;
     private bool _isHeld;
     private bool _isStranded;
     private int _unreadBytes;
@@ -42,6 +42,10 @@ internal sealed class Pipe
 
     /// <summary>Set when the receiver wants no more frames, which the sender does not know yet.</summary>
     private Status? _abandoned;
+
+    /// <summary>Set when the sender knows that the call is over.</summary>
+    private Status? _ended;
+    private Action<Status?>? _onBegun;
     private Frame? _served;
 
     /// <summary>Creates an empty pipe.</summary>
@@ -78,6 +82,9 @@ internal sealed class Pipe
 
     public bool IsBroken => _broken is not null;
 
+    /// <summary>Whether a frame was sent.</summary>
+    public bool HasBegun { get; private set; }
+
     /// <summary>Whether no more frames can arrive.</summary>
     public bool IsClosed => _broken is not null || _abandoned is not null;
 
@@ -102,6 +109,9 @@ internal sealed class Pipe
     /// <summary>Whether it leads to the server of the call: only servers look at frames on arrival.</summary>
     private bool IsOfRequests => OnArrival is not null;
 
+    /// <summary>The status with which writes fail; null while they are possible.</summary>
+    private Status? WriteEnd => _ended ?? _broken;
+
     /// <summary>Waits while the receiver has too much to read, and sends a frame.</summary>
     /// <exception cref="RpcException">The connection broke.</exception>
     public Task SendAsync(Frame frame, CancellationToken cancellationToken) =>
@@ -110,10 +120,13 @@ internal sealed class Pipe
     /// <summary>Like <see cref="SendAsync"/>, for the buffered frames alone.</summary>
     public Task FlushAsync(CancellationToken cancellationToken) => WaitAndPutAsync(last: null, cancellationToken);
 
+    /// <summary>Lets other steps run after a write, in the executions in which writes suspend.</summary>
+    public Task SuspendAsync() => _network.SuspendAsync();
+
     private async Task WaitAndPutAsync(Frame? last, CancellationToken cancellationToken)
     {
         Touch();
-        if (_flow is not null && _broken is null)
+        if (_flow is not null && WriteEnd is null)
         {
             // Like a socket, the flow takes the frames first, and then makes the writer wait.
             PutAll(last);
@@ -121,19 +134,20 @@ internal sealed class Pipe
         }
 
         var hasWaited = false;
-        while (_broken is null && (_flow is null ? _unreadBytes >= WindowBytes : !_flow.IsAccepted))
+        while (WriteEnd is null && (_flow is null ? _unreadBytes >= WindowBytes : !_flow.IsAccepted))
         {
             hasWaited = true;
             _writer = new TaskCompletionSource();
             await WaitAsync(_writer, cancellationToken);
         }
 
-        if (_broken is { } status)
+        if (WriteEnd is { } status)
         {
             throw WriteFailure(status, hasWaited);
         }
 
         PutAll(last);
+        await SuspendAsync();
     }
 
     private void PutAll(Frame? last)
@@ -150,7 +164,7 @@ internal sealed class Pipe
     public void Buffer(Frame frame)
     {
         Touch();
-        if (_broken is { } status)
+        if (WriteEnd is { } status)
         {
             throw WriteFailure(status, hasWaited: false);
         }
@@ -161,7 +175,7 @@ internal sealed class Pipe
     /// <summary>Sends the headers of a call before its first frame, so that the server begins it.</summary>
     public void Begin()
     {
-        if (!_hasBegun)
+        if (!HasBegun)
         {
             Put(Frame.Headers());
         }
@@ -190,7 +204,7 @@ internal sealed class Pipe
             DropFlying();
         }
 
-        _hasBegun = true;
+        HasBegun = true;
         _unreadBytes += frame.WindowBytes;
         _flying.Enqueue(frame);
         _flow?.Write(frame.WindowBytes);
@@ -260,11 +274,20 @@ internal sealed class Pipe
         }
     }
 
-    /// <summary>Called when the client has read the status of the call, with which its later writes fail.</summary>
-    public void Conclude(Status status)
+    /// <summary>Makes the pending write and all later writes fail. Frames in flight still arrive.</summary>
+    public void EndWrites(Status status)
     {
         Touch();
-        _broken = status;
+        _ended ??= status;
+        Wake(ref _writer);
+    }
+
+    /// <summary>Calls back once: with null when a frame has arrived, or with the status if none will.</summary>
+    public void WhenBegun(Action<Status?> callback)
+    {
+        Touch();
+        _onBegun = callback;
+        TellBegun();
     }
 
     /// <summary>Continues after the link was unblocked.</summary>
@@ -385,8 +408,18 @@ internal sealed class Pipe
         OnDrained?.Invoke();
     }
 
+    private void TellBegun()
+    {
+        if (_onBegun is { } callback && (_hasArrived || IsClosed))
+        {
+            _onBegun = null;
+            callback(_hasArrived ? null : _abandoned ?? _broken);
+        }
+    }
+
     private void Serve()
     {
+        TellBegun();
         if (_receiver is not { } receiver || (_arrived.Count == 0 && !IsClosed))
         {
             return;
@@ -496,6 +529,7 @@ internal sealed class Pipe
             _arrived.Enqueue(frame);
         }
 
+        _hasArrived = true;
         _lane.HasEnded |= frame.IsLast;
         OnDelivered?.Invoke(frame);
         Depart();

@@ -25,6 +25,9 @@ internal sealed class SimNetwork
     /// <summary>The table of connections, as <see cref="Footprint.Resource"/>.</summary>
     private readonly int _table;
 
+    /// <summary>Null until the first write to a stream.</summary>
+    private bool? _suspendsWrites;
+
     /// <summary>Creates a network without faults.</summary>
     public SimNetwork(Scheduler scheduler, LinkOptions options)
     {
@@ -237,6 +240,19 @@ internal sealed class SimNetwork
     /// Creates a lane for the messages in flight in one direction of a stream, which touches nothing else.
     /// </summary>
     internal Lane NewLane(string name) => _scheduler.NewLane(_process, name, _scheduler.Causality.NewObject());
+
+    /// <summary>Completes a write to a stream. Even with room in its window, a real write can complete later.</summary>
+    /// <remarks>
+    /// One choice decides for the whole execution, because the scheduler can still resume each writer first.
+    /// </remarks>
+    internal async Task SuspendAsync()
+    {
+        if (_scheduler.IsRunningStep && !Choices.IsFrozen
+            && (_suspendsWrites ??= Choices.Next(ChoiceKind.Latency, "net.suspension", 2) == 1))
+        {
+            await Task.Yield();
+        }
+    }
 
     internal int NewObject() => _scheduler.Causality.NewObject();
 

@@ -10,6 +10,8 @@ internal sealed class SimServer : ServiceBinderBase
     /// <summary>Enough for all of etcd's methods, so that the table doesn't grow in each execution.</summary>
     private const int UsualMethods = 64;
 
+    private const string HandlerThrew = "Exception was thrown by handler.";
+
     private readonly Dictionary<string, IServedMethod> _methods = new(UsualMethods, StringComparer.Ordinal);
     private readonly List<OpenCall> _open = [];
     private readonly List<Exchange> _handled = [];
@@ -28,6 +30,9 @@ internal sealed class SimServer : ServiceBinderBase
 
     /// <summary>The process that it runs in.</summary>
     public SimProcess Process { get; }
+
+    /// <summary>The size of the largest request that a call accepts; null for no limit.</summary>
+    public int? MaxReceiveBytes { get; set; }
 
     /// <summary>
     /// Called with the method and the exception when a handler throws anything but a status or a cancellation, which
@@ -91,7 +96,7 @@ internal sealed class SimServer : ServiceBinderBase
     {
         if (handler is not null)
         {
-            Add(method, async call => (await handler(call.Reader, call.Context), Status.DefaultSuccess));
+            Add(method, async call => (Required(await handler(call.Reader, call.Context)), null));
         }
     }
 
@@ -106,7 +111,7 @@ internal sealed class SimServer : ServiceBinderBase
                 var request = await call.ReadOneAsync();
                 await (call.Interceptor?.ServerStreamingServerHandler(request, call.Writer, call.Context, handler)
                     ?? handler(request, call.Writer, call.Context));
-                return (null, Status.DefaultSuccess);
+                return (null, null);
             });
         }
     }
@@ -121,7 +126,7 @@ internal sealed class SimServer : ServiceBinderBase
             {
                 await (call.Interceptor?.DuplexStreamingServerHandler(call.Reader, call.Writer, call.Context, handler)
                     ?? handler(call.Reader, call.Writer, call.Context));
-                return (null, Status.DefaultSuccess);
+                return (null, null);
             });
         }
     }
@@ -145,8 +150,11 @@ internal sealed class SimServer : ServiceBinderBase
         _ = Process.Spawn(exchange.Method, () => served.ServeAsync(exchange));
     }
 
-    /// <summary>Runs a unary call. A refusal is returned as a status, because rethrowing it is expensive.</summary>
-    private async Task<(TResponse?, Status)> AnswerAsync<TRequest, TResponse>(
+    private static TResponse Required<TResponse>(TResponse? response) =>
+        response ?? throw new RpcException(new Status(StatusCode.Cancelled, "No message returned from method."));
+
+    /// <summary>Runs a unary call. A refusal is returned, because rethrowing it is expensive.</summary>
+    private async Task<(TResponse?, RpcException?)> AnswerAsync<TRequest, TResponse>(
         string method, UnaryServerMethod<TRequest, TResponse> handler, ServerCall<TRequest, TResponse> call)
         where TRequest : class
         where TResponse : class
@@ -163,13 +171,13 @@ internal sealed class SimServer : ServiceBinderBase
 
         var intercepted = await interceptor.UnaryServerHandler(request, call.Context, async (changed, context) =>
         {
-            var (response, status) = await HandleAsync(method, handler, changed, context);
-            return call.Copy(response ?? throw new RpcException(status));
+            var (response, refusal) = await HandleAsync(method, handler, changed, context);
+            return refusal is null ? call.Copy(Required(response)) : throw refusal;
         });
-        return (intercepted, Status.DefaultSuccess);
+        return (intercepted, null);
     }
 
-    private async Task<(TResponse?, Status)> HandleAsync<TRequest, TResponse>(
+    private async Task<(TResponse?, RpcException?)> HandleAsync<TRequest, TResponse>(
         string method, UnaryServerMethod<TRequest, TResponse> handler, TRequest request, ServerCallContext context)
         where TRequest : class
         where TResponse : class
@@ -184,19 +192,19 @@ internal sealed class SimServer : ServiceBinderBase
                 return Refuse(refusal);
             }
 
-            var response = await answer;
+            var response = Required(await answer);
             onAnswered?.Invoke(response);
-            return (response, Status.DefaultSuccess);
+            return (response, null);
         }
         catch (RpcException refusal)
         {
             return Refuse(refusal);
         }
 
-        (TResponse?, Status) Refuse(RpcException refusal)
+        (TResponse?, RpcException?) Refuse(RpcException refusal)
         {
             onAnswered?.Invoke(refusal);
-            return (null, refusal.Status);
+            return (null, refusal);
         }
     }
 
@@ -221,7 +229,7 @@ internal sealed class SimServer : ServiceBinderBase
 
     private void Add<TRequest, TResponse>(
         Method<TRequest, TResponse> method,
-        Func<ServerCall<TRequest, TResponse>, Task<(TResponse? Response, Status Status)>> handler)
+        Func<ServerCall<TRequest, TResponse>, Task<(TResponse? Response, RpcException? Refusal)>> handler)
         where TRequest : class
         where TResponse : class =>
         _methods.Add(method.FullName, new ServedMethod<TRequest, TResponse>(this, method, handler));
@@ -230,7 +238,8 @@ internal sealed class SimServer : ServiceBinderBase
     private sealed class ServedMethod<TRequest, TResponse>(
         SimServer server,
         Method<TRequest, TResponse> method,
-        Func<ServerCall<TRequest, TResponse>, Task<(TResponse? Response, Status Status)>> handler) : IServedMethod
+        Func<ServerCall<TRequest, TResponse>, Task<(TResponse? Response, RpcException? Refusal)>> handler)
+        : IServedMethod
         where TRequest : class
         where TResponse : class
     {
@@ -245,8 +254,9 @@ internal sealed class SimServer : ServiceBinderBase
             server._handled.Add(exchange);
             try
             {
-                var call = new ServerCall<TRequest, TResponse>(method, exchange);
-                (var response, status) = await handler(call);
+                var call = new ServerCall<TRequest, TResponse>(method, exchange, server.MaxReceiveBytes);
+                var (response, refusal) = await handler(call);
+                status = refusal is null ? call.Context.Status : StatusOf(refusal, exchange);
                 if (response is not null)
                 {
                     message = await Codec.EncodeInPartsAsync(method.ResponseMarshaller, response, exchange);
@@ -254,21 +264,32 @@ internal sealed class SimServer : ServiceBinderBase
             }
             catch (RpcException refusal)
             {
-                status = refusal.Status;
+                status = StatusOf(refusal, exchange);
             }
             catch (OperationCanceledException)
             {
-                status = new Status(StatusCode.Cancelled, "The call was canceled.");
+                status = new Status(StatusCode.Unknown, HandlerThrew);
             }
             catch (Exception failure) when (server.Process.IsAlive)
             {
                 // As in a real server, the client learns only that something threw, and the operator learns what.
-                status = new Status(StatusCode.Unknown, "Exception was thrown by handler.");
+                status = new Status(StatusCode.Unknown, HandlerThrew);
                 server.OnFailure?.Invoke(method.FullName, failure);
             }
 
             server._handled.Remove(exchange);
-            exchange.CompleteAtServer(status, message.Payload, message.PartBytes);
+
+            // The exception behind a status stays on the server.
+            exchange.CompleteAtServer(new(status.StatusCode, status.Detail ?? ""), message.Payload, message.PartBytes);
+        }
+
+        /// <summary>Adds the trailers of a refusal to those of its call.</summary>
+        private static Status StatusOf(RpcException refusal, Exchange exchange)
+        {
+            exchange.Trailers = refusal.Trailers.Count == 0
+                ? exchange.Trailers
+                : [.. exchange.Trailers ?? [], .. refusal.Trailers];
+            return refusal.Status;
         }
     }
 

@@ -41,6 +41,16 @@ public sealed class MachineProcess : ISpawner, IEntropy
     /// <remarks>After <see cref="SimMachine.CutPower"/>, data that was not synced can be lost.</remarks>
     public IDisk Disk { get; }
 
+    /// <summary>
+    /// Gets or sets the size in bytes of the largest gRPC message that this process accepts, or <see langword="null"/>
+    /// for no limit. The default is 4 MiB, as in grpc-dotnet.
+    /// </summary>
+    /// <remarks>
+    /// Set it before you call <see cref="Serve"/> or <see cref="Connect"/>. A call with a larger message fails with
+    /// <see cref="StatusCode.ResourceExhausted"/>.
+    /// </remarks>
+    public int? MaxReceiveMessageSize { get; set; } = Codec.DefaultMaxReceiveBytes;
+
     internal SimProcess Process => _process;
 
     /// <summary>What <see cref="RunMainAsync"/> has returned; null before.</summary>
@@ -77,6 +87,7 @@ public sealed class MachineProcess : ISpawner, IEntropy
     {
         ArgumentNullException.ThrowIfNull(bind);
         _server ??= new SimServer(_process) { OnFailure = (method, failure) => _world.Threw(Name, method, failure) };
+        _server.MaxReceiveBytes = MaxReceiveMessageSize;
         bind(_server);
         _world.Network.Listen(_server);
     }
@@ -89,7 +100,15 @@ public sealed class MachineProcess : ISpawner, IEntropy
     /// The name of the machine to call. If no machine with that name is serving, calls fail with
     /// <see cref="StatusCode.Unavailable"/>.
     /// </param>
-    public CallInvoker Connect(string machine) => _world.Network.Connect(_process, machine);
+    public CallInvoker Connect(string machine) => ConnectWithLimit(machine, MaxReceiveMessageSize);
+
+    /// <summary>Connects a client that has its own limit for responses, such as Vigil's; null for none.</summary>
+    internal CallInvoker ConnectWithLimit(string machine, int? maxReceiveBytes)
+    {
+        var invoker = _world.Network.Connect(_process, machine);
+        invoker.MaxReceiveBytes = maxReceiveBytes;
+        return invoker;
+    }
 
     /// <summary>
     /// Starts a concurrent task in this process. If the task throws an exception, the execution fails.

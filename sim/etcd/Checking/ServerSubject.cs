@@ -27,8 +27,12 @@ internal sealed class ServerSubject(SimWorld world, SimMachine server, Func<Mach
     public override async Task<(SimProcess, CallInvoker)> ConnectAsync(int client)
     {
         CallInvoker? invoker = null;
-        var machine = World.Start(
-            NameOf(client), process => { invoker = connect?.Invoke(process) ?? process.Connect(server.Name); });
+        var machine = World.Start(NameOf(client), process =>
+        {
+            // Like etcd's clients, the check accepts responses of any size.
+            process.MaxReceiveMessageSize = null;
+            invoker = connect?.Invoke(process) ?? process.Connect(server.Name);
+        });
         machine.IsOfCheck = true;
         await machine.Completion;
         return (machine.Process, invoker ?? throw new InvalidOperationException($"{machine.Name} was killed."));

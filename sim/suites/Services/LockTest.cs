@@ -93,15 +93,16 @@ internal sealed class LockTest(SimWorld world, VigilCluster cluster)
 
         using var observer = new Election.ElectionClient(member).Observe(new() { Name = Name });
         await observer.ResponseStream.MoveNext();
+        var first = observer.ResponseStream.Current.Kv;
         await leases.LeaseRevokeAsync(new() { ID = owner });
         var next = (await leases.LeaseGrantAsync(new() { TTL = 10 })).ID;
         await new Election.ElectionClient(member).CampaignAsync(new() { Name = Name, Lease = next });
-        await Task.WhenAny(observer.ResponseStream.MoveNext(), process.Delay(TimeSpan.FromSeconds(3)));
-        if (observer.ResponseStream.Current.Kv.Lease != next)
+        var read = observer.ResponseStream.MoveNext();
+        var hasNews = await Task.WhenAny(read, process.Delay(TimeSpan.FromSeconds(3))) == read && await read;
+        var seen = hasNews ? observer.ResponseStream.Current.Kv : first;
+        if (seen.Lease != next)
         {
-            world.Fail(
-                "Observed",
-                $"there is a new leader, but an observer sees {observer.ResponseStream.Current.Kv.ToText()}");
+            world.Fail("Observed", $"there is a new leader, but an observer sees {seen.ToText()}");
         }
 
         await leases.LeaseRevokeAsync(new() { ID = next });

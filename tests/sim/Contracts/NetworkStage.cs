@@ -1,6 +1,7 @@
 using System.Net;
 using Grpc.AspNetCore.Server;
 using Grpc.Core;
+using Grpc.Net.Client;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -54,7 +55,10 @@ internal sealed record NetworkStage(CallInvoker Client, Machine Machine, Action 
             static (_, _) => "client");
         using var channel = VigilChannel.Open(
             $"http://{proxy.Address}",
-            new VigilChannelOptions().Check(),
+            new VigilChannelOptions
+            {
+                ResponseBytesMax = service.LimitsResponses ? new GrpcChannelOptions().MaxReceiveMessageSize : null,
+            }.Check(),
             new ClientTls(new VigilTlsOptions(), log: null));
         await Machine.RunAsync(Side.Real, machine => test(
             new NetworkStage(channel.CreateCallInvoker(), machine, () => proxy.Reset(null))));
@@ -82,8 +86,11 @@ internal sealed record NetworkStage(CallInvoker Client, Machine Machine, Action 
             KV.BindService(server, service.Calls);
             Watch.BindService(server, service.Streams);
             network.Listen(server);
+            var invoker = network.Connect(client, "server", service.HasFlowControl ? new FlowControl() : null);
+            server.MaxReceiveBytes = Codec.DefaultMaxReceiveBytes;
+            invoker.MaxReceiveBytes = service.LimitsResponses ? Codec.DefaultMaxReceiveBytes : null;
             var stage = new NetworkStage(
-                network.Connect(client, "server", service.HasFlowControl ? new FlowControl() : null),
+                invoker,
                 new Machine(client.Clock, client, client),
                 () => network.Reset("client", "server"));
             var end = client.Spawn("test", () => test(stage));
@@ -110,6 +117,9 @@ internal sealed record NetworkStage(CallInvoker Client, Machine Machine, Action 
 
         /// <summary>Whether the simulated connection transfers segments, as a real connection always does.</summary>
         public bool HasFlowControl { get; init; }
+
+        /// <summary>Whether the client has grpc-dotnet's default limit for responses. Vigil's has none.</summary>
+        public bool LimitsResponses { get; init; }
 
         internal ServiceCalls Calls => new(OnCall);
 

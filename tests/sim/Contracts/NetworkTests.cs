@@ -350,7 +350,7 @@ public sealed class NetworkTests
         return new RangeResponse();
     }
 
-    private static async Task UntilCanceledAsync(CancellationToken token)
+    internal static async Task UntilCanceledAsync(CancellationToken token)
     {
         var canceled = new TaskCompletionSource();
         await using var registration = token.Register(canceled.SetResult);
@@ -362,7 +362,7 @@ public sealed class NetworkTests
             new RangeRequest { Key = ByteString.CopyFromUtf8("a") }, cancellationToken: cancellationToken);
 
     /// <summary>How a call ended: the type of its exception, and the status that it has.</summary>
-    private static async Task<string> OutcomeAsync(Func<Task> call)
+    internal static async Task<string> OutcomeAsync(Func<Task> call)
     {
         try
         {

@@ -7,6 +7,13 @@ namespace Vigil.Sim.Engine;
 /// <summary>Converts messages to bytes and back, with the marshallers of the generated code.</summary>
 internal static class Codec
 {
+    /// <summary>The default of grpc-dotnet's <c>MaxReceiveMessageSize</c>, for clients and for servers.</summary>
+    public const int DefaultMaxReceiveBytes = 4 << 20;
+
+    /// <summary>The status of a call with a message that its receiver doesn't accept.</summary>
+    public static Status TooLarge =>
+        new(StatusCode.ResourceExhausted, "Received message exceeds the maximum configured message size.");
+
     public static byte[] Encode<T>(Marshaller<T> marshaller, T message)
     {
         var context = new Encoding();

@@ -4,14 +4,9 @@ using Vigil.Seams;
 namespace Vigil.Sim.Engine;
 
 /// <summary>Writes the messages of a stream, at either end. A write waits until the window has room.</summary>
-/// <param name="marshaller">Encodes the messages.</param>
-/// <param name="pipe">Carries them.</param>
-/// <param name="served">The call, if the messages are responses; otherwise null.</param>
-internal sealed class MessageWriter<T>(Marshaller<T> marshaller, Pipe pipe, Exchange? served = null)
-    : IServerStreamWriter<T>, IClientStreamWriter<T>
+internal abstract class MessageWriter<T>(Pipe pipe) : IAsyncStreamWriter<T>
     where T : class
 {
-    private bool _isCompleted;
     private bool _isWriting;
 
     public WriteOptions? WriteOptions { get; set; }
@@ -20,32 +15,24 @@ internal sealed class MessageWriter<T>(Marshaller<T> marshaller, Pipe pipe, Exch
 
     public async Task WriteAsync(T message, CancellationToken cancellationToken)
     {
-        cancellationToken.ThrowIfCancellationRequested();
-        Invariant.Holds(!_isWriting, "A stream allows only one pending write. gRPC would lose the second message.");
-        if (_isCompleted)
-        {
-            throw new InvalidOperationException("A message was written after the stream was completed.");
-        }
-
+        ArgumentNullException.ThrowIfNull(message);
+        RequireNoWrite();
+        using var canceling = cancellationToken.Register(static writer => (writer as MessageWriter<T>)?.Cancel(), this);
         _isWriting = true;
         try
         {
-            var frame = served is null
-                ? Frame.Message(Codec.Encode(marshaller, message), isLast: false)
-                : await Codec.EncodeInPartsAsync(marshaller, message, served);
+            ThrowIfCanceled(cancellationToken);
+            var frame = await EncodeAsync(message);
             if (WriteOptions?.Flags.HasFlag(WriteFlags.BufferHint) == true)
             {
                 pipe.Buffer(frame);
             }
             else
             {
-                await pipe.SendAsync(frame, cancellationToken);
+                await pipe.SendAsync(frame, CancellationToken.None);
             }
-        }
-        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
-        {
-            served?.ResetAtServer();
-            throw;
+
+            ThrowIfCanceled(cancellationToken);
         }
         finally
         {
@@ -53,14 +40,16 @@ internal sealed class MessageWriter<T>(Marshaller<T> marshaller, Pipe pipe, Exch
         }
     }
 
-    public Task CompleteAsync()
-    {
-        if (!_isCompleted)
-        {
-            _isCompleted = true;
-            pipe.Put(Frame.HalfClose());
-        }
+    /// <summary>Encodes a message, or throws if this end allows no write.</summary>
+    protected abstract ValueTask<Frame> EncodeAsync(T message);
 
-        return Task.CompletedTask;
-    }
+    /// <summary>Throws the exception of this end for a write whose token is canceled.</summary>
+    protected abstract void ThrowIfCanceled(CancellationToken cancellationToken);
+
+    /// <summary>Called when the token of a write is canceled, which ends the whole call.</summary>
+    protected abstract void Cancel();
+
+    /// <remarks>grpc-dotnet throws an exception that callers could take for the end of the stream.</remarks>
+    protected void RequireNoWrite() =>
+        Invariant.Holds(!_isWriting, "A stream allows only one pending write. gRPC would lose the second message.");
 }

@@ -3,7 +3,9 @@ using Grpc.Core;
 namespace Vigil.Sim.Engine;
 
 /// <summary>Reads the only frame of a call that has a single message in this direction.</summary>
-internal sealed class OneMessage<T>(Func<Frame, T> read) : IReceiver
+/// <param name="read">Returns the message of the frame, or throws its status.</param>
+/// <param name="fail">Returns the exception of a broken call.</param>
+internal sealed class OneMessage<T>(Func<Frame, T> read, Func<Status, RpcException> fail) : IReceiver
 {
     private readonly TaskCompletionSource<T> _result = new();
 
@@ -25,5 +27,5 @@ internal sealed class OneMessage<T>(Func<Frame, T> read) : IReceiver
         }
     }
 
-    public void Broken(Status status) => _result.SetException(new RpcException(status));
+    public void Broken(Status status) => _result.SetException(fail(status));
 }

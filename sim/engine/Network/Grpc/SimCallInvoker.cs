@@ -3,10 +3,6 @@ using Grpc.Core;
 namespace Vigil.Sim.Engine;
 
 /// <summary>Calls a server over the simulated network. Generated clients take it instead of a channel.</summary>
-/// <remarks>
-/// Divergence: a deadline is not sent to the server. It cancels the call at the client, whose reset cancels it at the
-/// server.
-/// </remarks>
 internal sealed class SimCallInvoker : CallInvoker
 {
     private readonly SimNetwork _network;
@@ -23,6 +19,9 @@ internal sealed class SimCallInvoker : CallInvoker
         _serverName = serverName;
     }
 
+    /// <summary>The size of the largest response that a call accepts; null for no limit.</summary>
+    public int? MaxReceiveBytes { get; set; }
+
     /// <summary>Not supported: a call that blocks its thread would stop the simulation.</summary>
     public override TResponse BlockingUnaryCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request) =>
@@ -34,8 +33,7 @@ internal sealed class SimCallInvoker : CallInvoker
     {
         var call = Open(method, options);
         call.SendOnly(request);
-        return new AsyncUnaryCall<TResponse>(
-            call.ReadOneAsync(), ClientCall.NoHeaders, call.GetStatus, ClientCall.NoTrailers, call.Cancel);
+        return new(call.ReadOneAsync(), HeadersOf, StatusOf, TrailersOf, Dispose, call);
     }
 
     /// <inheritdoc/>
@@ -44,8 +42,7 @@ internal sealed class SimCallInvoker : CallInvoker
     {
         var call = Open(method, options);
         call.SendOnly(request);
-        return new AsyncServerStreamingCall<TResponse>(
-            call.Reader, ClientCall.NoHeaders, call.GetStatus, ClientCall.NoTrailers, call.Cancel);
+        return new(call.Reader, HeadersOf, StatusOf, TrailersOf, Dispose, call);
     }
 
     /// <inheritdoc/>
@@ -53,8 +50,7 @@ internal sealed class SimCallInvoker : CallInvoker
         Method<TRequest, TResponse> method, string? host, CallOptions options)
     {
         var call = Open(method, options);
-        return new AsyncClientStreamingCall<TRequest, TResponse>(
-            call.Writer, call.ReadOneAsync(), ClientCall.NoHeaders, call.GetStatus, ClientCall.NoTrailers, call.Cancel);
+        return new(call.Writer, call.ReadOneAsync(), HeadersOf, StatusOf, TrailersOf, Dispose, call);
     }
 
     /// <inheritdoc/>
@@ -62,9 +58,16 @@ internal sealed class SimCallInvoker : CallInvoker
         Method<TRequest, TResponse> method, string? host, CallOptions options)
     {
         var call = Open(method, options);
-        return new AsyncDuplexStreamingCall<TRequest, TResponse>(
-            call.Writer, call.Reader, ClientCall.NoHeaders, call.GetStatus, ClientCall.NoTrailers, call.Cancel);
+        return new(call.Writer, call.Reader, HeadersOf, StatusOf, TrailersOf, Dispose, call);
     }
+
+    private static Task<Metadata> HeadersOf(object call) => ((IClientCall)call).ReadHeadersAsync();
+
+    private static Status StatusOf(object call) => ((IClientCall)call).GetStatus();
+
+    private static Metadata TrailersOf(object call) => ((IClientCall)call).GetTrailers();
+
+    private static void Dispose(object call) => ((IClientCall)call).Dispose();
 
     private ClientCall<TRequest, TResponse> Open<TRequest, TResponse>(
         Method<TRequest, TResponse> method, CallOptions options)
@@ -76,8 +79,9 @@ internal sealed class SimCallInvoker : CallInvoker
             _connection = _network.Open(_client, _serverName, _flow);
         }
 
-        var exchange = _connection.Open(method.FullName, options.Headers ?? Metadata.Empty);
-        var call = new ClientCall<TRequest, TResponse>(method, exchange, options.CancellationToken);
+        var headers = options.Headers is { Count: > 0 } given ? [.. given] : Metadata.Empty;
+        var exchange = _connection.Open(method.FullName, headers);
+        var call = new ClientCall<TRequest, TResponse>(method, exchange, MaxReceiveBytes, options.CancellationToken);
         if (options.Deadline is { } deadline)
         {
             call.SetDeadline(deadline, _client.Clock);

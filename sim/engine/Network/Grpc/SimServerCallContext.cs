@@ -4,10 +4,6 @@ using Vigil.Seams;
 namespace Vigil.Sim.Engine;
 
 /// <summary>A call's context, as a service sees it.</summary>
-/// <remarks>
-/// Divergence: response headers and trailers are accepted and not sent, and no deadline is set; a client's deadline
-/// reaches the server as a cancellation.
-/// </remarks>
 internal sealed class SimServerCallContext(string method, Exchange exchange) : ServerCallContext, ICallTransport
 {
     public bool IsPaced => true;
@@ -27,13 +23,13 @@ internal sealed class SimServerCallContext(string method, Exchange exchange) : S
 
     protected override string PeerCore => exchange.ClientName;
 
-    protected override DateTime DeadlineCore => DateTime.MaxValue;
+    protected override DateTime DeadlineCore => exchange.Deadline?.UtcDateTime ?? DateTime.MaxValue;
 
     protected override Metadata RequestHeadersCore => exchange.Headers;
 
     protected override CancellationToken CancellationTokenCore => exchange.ServerToken;
 
-    protected override Metadata ResponseTrailersCore { get; } = [];
+    protected override Metadata ResponseTrailersCore => exchange.Trailers ??= [];
 
     protected override Status StatusCore { get; set; }
 
@@ -45,5 +41,16 @@ internal sealed class SimServerCallContext(string method, Exchange exchange) : S
         throw new NotSupportedException(
             "A call in the simulation can't be propagated. Pass its cancellation token and headers explicitly.");
 
-    protected override Task WriteResponseHeadersAsyncCore(Metadata responseHeaders) => Task.CompletedTask;
+    protected override Task WriteResponseHeadersAsyncCore(Metadata responseHeaders)
+    {
+        ArgumentNullException.ThrowIfNull(responseHeaders);
+        if (exchange.Responses.HasBegun)
+        {
+            throw new InvalidOperationException("Response headers can only be sent once per call.");
+        }
+
+        exchange.ResponseHeaders = [.. responseHeaders];
+        exchange.Responses.Begin();
+        return exchange.Responses.SuspendAsync();
+    }
 }
