@@ -63,6 +63,18 @@ public sealed class AdapterTests
         new() { Executions = 50 });
 
     [Fact]
+    public void The_retries_of_the_check_do_not_count_against_the_limit_of_steps() => Simulation.Check(
+        world =>
+        {
+            var store = new ListServer(bug: "");
+            world.Start("server", process => process.Serve(store.Bind));
+            var check = EtcdProperties.CheckStoreAsync(
+                world, process => new RemoteAdapter(process.Connect("server"), AdapterFeatures.FutureRevisions));
+            return Task.WhenAll(check, world.Disturb());
+        },
+        new() { Executions = 200, StepsMax = 1_000 });
+
+    [Fact]
     public void A_store_that_ignores_a_feature_is_told_how_to_exclude_it()
     {
         var result = Simulation.Search(new() { ShrinkExecutionsMax = 0 }, world =>

@@ -50,6 +50,8 @@ internal sealed class TestExecution
     /// <summary>The world in which the test runs.</summary>
     public SimWorld World { get; }
 
+    private bool IsAtLimit => _scheduler.Steps - _scheduler.ExtraSteps >= _maxSteps || _scheduler.IsTimeStuck;
+
     /// <summary>Runs a test once.</summary>
     /// <param name="test">The test.</param>
     /// <param name="chooser">Makes the choices.</param>
@@ -166,7 +168,7 @@ internal sealed class TestExecution
             if (!_scheduler.Run(_over.Task, maxSteps))
             {
                 _findings.AwaitWoken(() => _scheduler.HasEscaped);
-                var key = _scheduler.Steps >= maxSteps || _scheduler.IsTimeStuck ? Broken.StepLimit : Broken.Deadlock;
+                var key = IsAtLimit ? Broken.StepLimit : Broken.Deadlock;
                 Break(_findings.Escape ?? new Broken(key, DescribeNoEnd(maxSteps)));
             }
         }
@@ -239,7 +241,7 @@ internal sealed class TestExecution
         var who = running.Length == 0 ? "nothing is running" : string.Join("; ", running);
         if (Scheduler.Threads is { } threads)
         {
-            return string.Join("\n   ", threads.Waiting.Prepend(_scheduler.Steps < maxSteps && !_scheduler.IsTimeStuck
+            return string.Join("\n   ", threads.Waiting.Prepend(!IsAtLimit
                 ? "The test is deadlocked:"
                 : string.Create(
                     CultureInfo.InvariantCulture,
@@ -257,7 +259,7 @@ internal sealed class TestExecution
                     + $"A loop that yields until an event occurs must await the event or a delay instead. {who}.");
         }
 
-        if (_scheduler.Steps >= maxSteps)
+        if (IsAtLimit)
         {
             return string.Create(
                 CultureInfo.InvariantCulture,

@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Grpc.Core.Interceptors;
 using Vigil.Client;
 using Vigil.Model;
 using Vigil.Sim.Engine;
@@ -12,7 +13,7 @@ internal sealed class BlackBoxCheck : ConformanceCheck
     /// <summary>The pauses of a client, in milliseconds, that let its script span the subject's own faults.</summary>
     private static readonly int[] SlowThinksMs = [0, 100, 750, 2_000];
 
-    /// <summary>The scheduler steps that each step of a script may take beyond the limit of the search.</summary>
+    /// <summary>The scheduler steps that each call and each step of a script add to the limit of the search.</summary>
     private const int StepsPerCall = 500;
 
     /// <summary>The share of the cases that are <see cref="EdgeCaseWorkloads"/>, in percent.</summary>
@@ -170,8 +171,14 @@ internal sealed class BlackBoxCheck : ConformanceCheck
         }
     }
 
-    private SimClient CreateClient(int number, SimProcess process, CallInvoker server, LeaseBook leases)
+    private SimClient CreateClient(int number, SimProcess process, CallInvoker connection, LeaseBook leases)
     {
+        // During an outage, the clients can try thousands of times. Only the time limits of the phases bound that.
+        var server = connection.Intercept(headers =>
+        {
+            World.Scheduler.ExtraSteps += StepsPerCall;
+            return headers;
+        });
         var script = Workload.Clients.ElementAtOrDefault(number) ?? new ClientScript([]);
         var options = ClientFactory.OptionsOf(Workload.World, number);
         var library = new VigilClient([server], options, process.Clock, process, process, owned: []);
