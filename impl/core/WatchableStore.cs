@@ -36,14 +36,9 @@ public sealed class WatchableStore
     /// <param name="options">The store's limits, or <see langword="null"/> to use the defaults.</param>
     /// <exception cref="ArgumentOutOfRangeException">A limit is less than 1.</exception>
     public WatchableStore(StoreOptions? options = null)
-        : this(options?.Checked() ?? new StoreOptions(), null)
     {
-    }
-
-    private WatchableStore(StoreOptions options, MvccStore? survivor)
-    {
-        _options = options;
-        _mvcc = survivor ?? new MvccStore(options);
+        _options = options = options?.Checked() ?? new StoreOptions();
+        _mvcc = new MvccStore(options);
         _registry = new WatchRegistry(_lock, _mvcc, options);
         _delivery = new WatchDelivery(_lock, _mvcc, _registry, options);
         _reader = new StoreReader(_lock, _mvcc, Pins, options);
@@ -289,19 +284,6 @@ public sealed class WatchableStore
                 LockedFileReadsTotal = _mvcc.Keyspace.Values.FileReads,
                 CopiedBytesPeak = _mvcc.Keyspace.CopiedBytesPeak,
             };
-        }
-    }
-
-    /// <summary>
-    /// Simulates a restart of the process: returns a store with the same history and no watchers. This store must not
-    /// be used afterwards.
-    /// </summary>
-    internal WatchableStore Restarted()
-    {
-        using (_lock.Enter())
-        {
-            _mvcc.Compactor.Holds.ReleaseScans(below: long.MaxValue);
-            return new WatchableStore(_options, _mvcc);
         }
     }
 

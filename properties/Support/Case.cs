@@ -20,7 +20,7 @@ internal sealed record Case(Workload Workload)
     /// <param name="scheduler">The strategies of a scheduler, one of which orders the steps.</param>
     /// <param name="schedules">The number of executions, each with its own order.</param>
     public Executions Simulate(IReadOnlyList<Strategy> scheduler, int schedules = 1) =>
-        new(new CaseRunner(Workload, scheduler, schedules));
+        new(new CaseRunner(SingleServer.WithDiskIfNeeded(Workload), scheduler, schedules));
 
     /// <summary>The case as FsCheck prints it.</summary>
     public override string ToString() => CSharpLiteral.Write(Workload, indent: 0);

@@ -15,7 +15,7 @@ public abstract class OnEverySystem
     private static readonly RequiredOptions StepOptions =
         new(typeof(PutStep), typeof(GetStep), typeof(WatchStep), typeof(StreamStep));
 
-    /// <summary>The concurrent cases, for one in-memory server.</summary>
+    /// <summary>The concurrent cases, for one server.</summary>
     private protected abstract Gen<Case> Cases { get; }
 
     /// <summary>How often each kind of step occurs in the sequential cases.</summary>
@@ -23,7 +23,7 @@ public abstract class OnEverySystem
 
     private Gen<Case> WithLongBursts => Cases.WithVariations(Bursts.MaxWrites);
 
-    private Gen<Case> OfCluster => Cases.WithVariations(ThreeMembers.MaxBurst).OnThreeMembers();
+    private Gen<Case> OfCluster => Cases.WithFeatures(ThreeMembers.MaxBurst).OnThreeMembers();
 
     [SeededProperty(MaxTest = 800)]
     public Property Under_Vigils_scheduler() => Prop.ForAll(WithLongBursts.WithShrinking(), test =>
@@ -39,10 +39,10 @@ public abstract class OnEverySystem
     public Property On_three_members_under_Coyote() => ForAll(OfCluster, Schedulers.Coyote, schedules: 1);
 
     [SeededProperty(MaxTest = 240)]
-    public Property Embedded_in_memory() => ForAll(Cases.WithVariations().InMemory(), Schedulers.Both, schedules: 2);
+    public Property Embedded_in_memory() => ForAll(Cases.WithFeatures().InMemory(), Schedulers.Both, schedules: 2);
 
     [SeededProperty(MaxTest = 240)]
-    public Property Embedded_on_disk() => ForAll(Cases.WithVariations().OnDisk(), Schedulers.Both, schedules: 2);
+    public Property Embedded_on_disk() => ForAll(Cases.WithFeatures().OnDisk(), Schedulers.Both, schedules: 2);
 
     [SeededProperty(MaxTest = 400)]
     public Property With_every_option() => SequentialProperties.WithEveryOption(SequentialSteps);

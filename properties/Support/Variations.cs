@@ -11,10 +11,15 @@ internal static class Variations
     /// <summary>Coyote's steps are expensive, so the default tests leave longer bursts to Vigil's scheduler.</summary>
     private const int ShortBurst = 70;
 
+    /// <summary>Adds <see cref="WithFeatures"/>, and runs the cases on one server in memory or on a disk.</summary>
+    /// <inheritdoc cref="WithFeatures"/>
+    public static Gen<Case> WithVariations(this Gen<Case> cases, int maxBurst = ShortBurst) =>
+        cases.WithFeatures(maxBurst).InMemoryOrOnDisk();
+
     /// <summary>Gives some cases all options, a burst, preemption at the store's lock, or raw gRPC watches.</summary>
     /// <param name="cases">The short cases.</param>
     /// <param name="maxBurst">The most writes that a burst can have.</param>
-    public static Gen<Case> WithVariations(this Gen<Case> cases, int maxBurst = ShortBurst) =>
+    public static Gen<Case> WithFeatures(this Gen<Case> cases, int maxBurst = ShortBurst) =>
         cases.Select(test => test.Workload)
             .InPercent(40, plain => Drawn(random => WorkloadGenerator.WithAllOptions(random.Choices, plain)))
             .InPercent(6, plain => Drawn(random => Bursts.AddTo(plain, random, maxBurst)))

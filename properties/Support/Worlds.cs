@@ -7,7 +7,7 @@ namespace Vigil.Properties.Support;
 /// <summary>Generates the settings of the servers, the clients and the network.</summary>
 internal static class Worlds
 {
-    /// <summary>One in-memory server with its default limits. Three keys make requests conflict.</summary>
+    /// <summary>One server with its default limits. Three keys make requests conflict.</summary>
     public static WorldOptions Usual { get; } = new() { Keys = 3 };
 
     /// <summary>Mostly tiny buffers, batches and flow-control windows, so that watches fall behind.</summary>

@@ -71,7 +71,7 @@ public sealed class ServerCheckTests
             WatchableStore? store = null;
             var server = world.Start("server", process =>
             {
-                store = keepsData && store is not null ? store.Restarted() : new WatchableStore();
+                store = keepsData && store is not null ? new(store.ReadSnapshot().Value) : new WatchableStore();
                 var seams = new MemberSeams(
                     process.Clock, process, process, (task, failure) => world.Fail(task, $"{failure}"));
                 var member = new MemberAssembly(

@@ -27,7 +27,6 @@ public sealed class StoreTests
         .Operation(store => { _ = store.IsHistoryHeld; }, "IsHistoryHeld");
 
     private static readonly ConcurrentTest<WatchableStore> ShortReads = Writes
-        .Operation(store => { store.Restarted(); }, "Restart")
         .Operation(Keys, Indexes, (store, key, lease) => store.Put(new(key, "y") { Lease = lease }).Outcome(), "Put")
         .Operation(Ids, (store, id) => store.GrantLease(id, seconds: 10).Outcome(), "GrantLease")
         .Operation(store => store.RevokeLease(1).Outcome(), "RevokeLease")

@@ -80,6 +80,8 @@ internal sealed class Execution : ConformanceCheck
     /// <inheritdoc/>
     protected override IServers Servers => _servers;
 
+    private bool IsStandalone => Workload.World is { IsStandalone: true, Members: 1 };
+
     /// <summary>An automatic compaction is always pending.</summary>
     private bool SkipsIdleTime => Workload.World is { SkipsIdleTime: true, KeepsMs: 0, KeepsRevisions: 0 };
 
@@ -230,7 +232,7 @@ internal sealed class Execution : ConformanceCheck
 
     private ExecutionReport Judge()
     {
-        var (history, verdict) = Judge(hasOneMember: !_servers.HasMembers);
+        var (history, verdict) = Judge(hasOneMember: !_servers.HasMembers || IsStandalone);
         HashCheck.Check(history.Hashes, verdict.AppliedUnknownWrites == 0 ? verdict.Order : null, Fail);
         var coverage = CoverageFinder.History(
             history, verdict.Order, _servers.Totals, [.. Clients.Select(client => client.Shared)]);
@@ -283,6 +285,11 @@ internal sealed class Execution : ConformanceCheck
     {
         try
         {
+            while (IsStandalone && _network.ServerOf(_servers.Names[0]) is null && _scheduler.Now < Times.Healing)
+            {
+                await World.Delay(ClusterPlan.Tick);
+            }
+
             await DriveAsync(_faults);
             await CheckAtEndAsync();
         }

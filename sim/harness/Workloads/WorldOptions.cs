@@ -174,6 +174,13 @@ internal sealed record WorldOptions
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool SkipsIdleTime { get; init; }
 
+    /// <summary>
+    /// Whether a single member takes the place of the in-memory server: the scripts and the faults begin when it
+    /// serves, it gets no peers, and so it must never lag. Has no effect with another number of members.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsStandalone { get; init; }
+
     /// <summary>The options that differ from their defaults.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public Tuning Tuning { get; init; }

@@ -16,6 +16,7 @@ public sealed class DrawnFieldsTests
         $"{nameof(WorldOptions)}.{nameof(WorldOptions.FreezesWhenQuiet)}",
         $"{nameof(WorldOptions)}.{nameof(WorldOptions.HasShortTicks)}",
         $"{nameof(WorldOptions)}.{nameof(WorldOptions.Embedding)}",
+        $"{nameof(WorldOptions)}.{nameof(WorldOptions.IsStandalone)}",
     ];
 
     [Fact]

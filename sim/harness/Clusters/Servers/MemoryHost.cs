@@ -7,8 +7,8 @@ namespace Vigil.Sim.Harness;
 
 /// <summary>A single in-memory server: the production services and store, without consensus or a disk.</summary>
 /// <remarks>
-/// Unlike in production, the history and the users survive a kill. This class tests watches that outlive their server
-/// without the cost of consensus. <see cref="MemberHost"/> tests persistence.
+/// Unlike in production, it starts again from a snapshot of the moment of its kill. That lets tests of clients outlive
+/// a server without the cost of a disk. The concurrent cases of the properties restart only a <see cref="MemberHost"/>.
 /// </remarks>
 internal sealed class MemoryHost : ServerHost
 {
@@ -41,7 +41,7 @@ internal sealed class MemoryHost : ServerHost
         EarlierTotals = Totals;
         Process.Kill();
         _network.Killed(Process, isSilent);
-        _store = _store.Restarted();
+        _store = new WatchableStore(_store.ReadSnapshot().Value, _store.Options);
         _plan.OnStore?.Invoke(_store);
     }
 
