@@ -23,6 +23,12 @@ public sealed class CaughtBugs
     public Task A_write_that_bypasses_the_WAL() =>
         MustCatchAsync(Revisions.Embedded_on_disk, "BypassWal", "LinearizableRevisions", maxSteps: 6);
 
+    /// <summary>One write is enough, without a restart.</summary>
+    [Fact]
+    [Trait("Category", "Slow")]
+    public Task A_write_that_bypasses_the_WAL_where_it_happens() =>
+        MustCatchAsync(Revisions.Embedded_on_disk, "BypassWal", "Logged", maxSteps: 1);
+
     [Fact]
     [Trait("Category", "Long")]
     public Task A_member_that_serves_stale_reads() => MustCatchAsync(

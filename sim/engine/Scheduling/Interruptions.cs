@@ -14,12 +14,13 @@ internal sealed class Interruptions(Scheduler scheduler, SimProcess faults)
     /// <summary>Enough for a request to arrive and to be applied.</summary>
     private const int MaxSteps = 30;
 
-    private bool _isInterrupted;
+    /// <summary>Whether the rest of a step is waiting.</summary>
+    public bool IsInterrupted { get; private set; }
 
     /// <summary>Interrupts the current step, if it is a step of a process that runs at its normal speed.</summary>
     public void Interrupt(SimProcess process)
     {
-        if (_isInterrupted || !scheduler.IsRunningStep || scheduler.Current is not { } lane || lane.Process != process
+        if (IsInterrupted || !scheduler.IsRunningStep || scheduler.Current is not { } lane || lane.Process != process
             || process.StepTime > TimeSpan.Zero || lane.StallsUntil > scheduler.Now || !scheduler.HasEnabled)
         {
             return;
@@ -27,7 +28,7 @@ internal sealed class Interruptions(Scheduler scheduler, SimProcess faults)
 
         var context = SynchronizationContext.Current;
         List<Step> held = [];
-        _isInterrupted = true;
+        IsInterrupted = true;
         try
         {
             RunUntil(lane, held);
@@ -38,7 +39,7 @@ internal sealed class Interruptions(Scheduler scheduler, SimProcess faults)
             scheduler.Thrown = ExceptionDispatchInfo.Capture(failure);
         }
 
-        _isInterrupted = false;
+        IsInterrupted = false;
         held.ForEach(scheduler.Enable);
         scheduler.IsRunningStep = true;
         SynchronizationContext.SetSynchronizationContext(context);

@@ -101,6 +101,11 @@ internal sealed class Law
         nameof(MemoryBounded),
         "Requests, entries, and events that wait for readers never use more memory than configured.");
 
+    /// <summary>No change bypasses the WAL.</summary>
+    public static Law Logged { get; } = new(
+        nameof(Logged),
+        "The keys, leases, epochs and users of a durable store change only when it applies an entry of its WAL.");
+
     /// <summary>A member applies its WAL before it admits clients.</summary>
     public static Law StartsWithData { get; } = new(
         nameof(StartsWithData),
@@ -254,7 +259,7 @@ internal sealed class Law
         MemoryBounded, ReadsUnlocked, MemoryFreed, HistoryKept, QuotaKept, HashRight, Reported, Compatible, NotStarved,
         AnsweredInOrder, ProgressNotified, Answered, InTime, BacksOff, WatchesShared, Available, Convergence,
         MembersAgree, PeersAuthenticated, Refused, NoLeak, InvariantHeld, StartsWithData, Timely, Contained, Served,
-        JoinsWithData,
+        JoinsWithData, Logged,
     ];
 
     /// <summary>A single word, for tables and file names.</summary>

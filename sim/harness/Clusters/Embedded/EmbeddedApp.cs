@@ -65,6 +65,10 @@ internal sealed class EmbeddedApp(Scheduler scheduler, WorldOptions world, Actio
         if (_process is null)
         {
             StateRow.Follow(scheduler.StateLog, () => StateRow.Of(Name, Process.IsAlive ? _engine?.Store : null));
+
+            // An interrupted step may have applied a part of an entry.
+            var log = new LogCheck("the embedded store", fail);
+            scheduler.OnStep += _ => log.AfterStep(Interruptions is { IsInterrupted: true } ? null : _engine?.Member);
         }
 
         _process = scheduler.NewProcess(Name);

@@ -255,6 +255,8 @@ internal sealed class SimCluster : IServers
         var nature = new MachineProfile(
             Plan.World.MemberDrifts.ElementAtOrDefault(place), Plan.World.MemberSyncsMs.ElementAtOrDefault(place));
         var member = new MemberHost(_scheduler, _network, Plan, identity, founding, hosts, nature);
+        var log = new LogCheck(name, Plan.OnBroken);
+        _scheduler.OnStep += lane => log.AfterStep(lane.Process == member.Process ? member.Assembly?.Member : null);
         _members.Add(member);
         _servers.Add(member);
         return member;
