@@ -27,7 +27,7 @@ internal static class DeadValues
         Rule<StreamProgress>(nameof(StreamProgress.HasEvents), static _ => null),
 
         // Once the watch is created, its start is compared only with revisions above the member's. The periodic check
-        // compares it with the next revision too, but no scope has that check.
+        // compares it with the next revision too, so this rule doesn't hold with that check.
         Rule<WatchOnStream>(nameof(WatchOnStream.Request), static watch =>
             watch is { IsConfirmed: true, Id: not null } or { End: not WatchOnStreamEnd.None }
             && !watch.Stream.Progress.IsInFuture(watch)
@@ -50,16 +50,23 @@ internal static class DeadValues
     ];
 
     /// <summary>The rules of the state hash for the client.</summary>
-    public static HashRules Rules { get; } = new(IgnoredFields.Rules)
-    {
-        IgnoredFields = [.. All.Select(static rule => ((Type?)rule.Owner, (string[])[rule.Field]))],
-        Additions =
-        [
-            static type => Array.Find(All, rule => rule.Owner == type).LivePart is { } livePart
-                ? (hasher, owner) => hasher.AddObject(livePart(owner))
-                : null,
-        ],
-    };
+    public static HashRules Rules { get; } = RulesOf(All);
+
+    /// <summary>The rules for a client that checks its streams periodically.</summary>
+    public static HashRules RulesWithChecks { get; } =
+        RulesOf(Array.FindAll(All, static rule => rule.Owner != typeof(WatchOnStream)));
+
+    private static HashRules RulesOf((Type Owner, string Field, Func<object, object?> LivePart)[] dead) =>
+        new(IgnoredFields.Rules)
+        {
+            IgnoredFields = [.. dead.Select(static rule => ((Type?)rule.Owner, (string[])[rule.Field]))],
+            Additions =
+            [
+                type => Array.Find(dead, rule => rule.Owner == type).LivePart is { } livePart
+                    ? (hasher, owner) => hasher.AddObject(livePart(owner))
+                    : null,
+            ],
+        };
 
     private static (Type, string, Func<object, object?>) Rule<T>(string field, Func<T, object?> livePart) =>
         (typeof(T), field, owner => livePart((T)owner));

@@ -77,6 +77,9 @@ internal enum Situations
 
     /// <summary>A watch continues in a store that was replaced, but has kept its position.</summary>
     KeptHistory = 1 << 22,
+
+    /// <summary>A watch that resumes without an epoch reads its keys, to compare them with what it has seen.</summary>
+    ComparedKeys = 1 << 23,
 }
 
 /// <summary>Names situations.</summary>

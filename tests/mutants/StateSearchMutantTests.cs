@@ -103,6 +103,13 @@ public sealed class StateSearchMutantTests
     }
 
     [Theory]
+    [InlineData("CheckPassesEvents")]
+    [InlineData("QuietFromLastEvent")]
+    [Trait("Category", "Long")]
+    public void A_bug_of_the_periodic_check_or_of_a_resume_without_epochs_is_found(string bug) =>
+        AssertReplays(Explained.FindCounterexample("watch-etcd", bug));
+
+    [Theory]
     [InlineData("stream-events", "EventsFirst", 3, "reader")]
     [InlineData("watch-cursor", "ResumeFromNow", 8, "consumer 0")]
     [InlineData("raft-crash", "AckUnsynced", 19, "n2")]

@@ -37,6 +37,18 @@ internal static class WatchScopes
         ProgressRequests = 1,
     };
 
+    private static readonly ClientScope Etcd = new(
+        "watch-etcd", Resuming | Notification | ComparedKeys | CompactionError)
+    {
+        ActsAsEtcd = true,
+        Consumers = [KeyA with { ProgressNotify = true }],
+        Writes = 2,
+        WriteKinds = [PutA, PutB],
+        Compactions = 1,
+        Breaks = AnyNumber,
+        Checks = 2,
+    };
+
     /// <summary>The scopes of the default tests.</summary>
     public static IReadOnlyList<WatchScope> Quick { get; } = [.. StreamScopes(), .. ClientScopes()];
 
@@ -238,6 +250,7 @@ internal static class WatchScopes
             Crashes = 1,
             Resets = 1,
         },
+        Etcd,
         Failover,
         new("watch-merged", Events | SharedWatch | SlowConsumer)
         {

@@ -44,6 +44,9 @@ internal enum ClientActionKind : byte
 
     /// <summary>The member goes back to the argument's revision. The target is a <see cref="ResetKind"/>.</summary>
     Reset,
+
+    /// <summary>The target timer of the client's periodic checks fires.</summary>
+    PeriodicCheck,
 }
 
 /// <summary>The ways in which a member starts again with an earlier state.</summary>

@@ -11,19 +11,26 @@ namespace Vigil.Sim.ModelChecker;
 /// <summary>What the rest of the system can see of the client.</summary>
 /// <param name="Calls">The open calls.</param>
 /// <param name="BusyConsumers">The consumers that have a response, and have not asked for the next response.</param>
-/// <param name="Timers">The number of pending timers.</param>
+/// <param name="Timers">The number of pending timers of backoffs.</param>
+/// <param name="Checks">The number of pending timers of periodic checks.</param>
 /// <param name="Situations">The situations that its shared watches have been in.</param>
-internal sealed record ClientView(CallView[] Calls, int[] BusyConsumers, int Timers, Situations Situations);
+internal sealed record ClientView(
+    CallView[] Calls, int[] BusyConsumers, int Timers, int Checks, Situations Situations);
 
 /// <summary>The real <see cref="VigilClient"/> and its consumers. After each input, it runs until it is idle.</summary>
 internal sealed class ClientActor : Actor<ClientAction, ClientOutput, ClientView>, IWatchObserver
 {
+    /// <summary>Longer than any timer of the periodic check, even without its random half.</summary>
+    private static readonly TimeSpan Backoff = TimeSpan.FromHours(1);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(10);
+
     private readonly ClientScope _scope;
     private readonly MessageTable _messages;
     private readonly ClientCalls _calls;
     private readonly VigilClient _client;
     private readonly StepContext _context = new();
     private readonly StateClock _clock = new();
+    private readonly StateClock _checks = new();
     private readonly MemoryCursorStore? _cursors;
     private readonly Consumer?[] _consumers;
 
@@ -44,14 +51,12 @@ internal sealed class ClientActor : Actor<ClientAction, ClientOutput, ClientView
             SharedEventsMax = 1,
 
             // The client counts failures only while its pauses grow.
-            BackoffMin = TimeSpan.FromSeconds(1),
-            BackoffMax = TimeSpan.FromSeconds(1),
-
-            // The periodic check of a stream would keep the system from coming to rest.
-            WatchCheckInterval = Timeout.InfiniteTimeSpan,
+            BackoffMin = Backoff,
+            BackoffMax = Backoff,
+            WatchCheckInterval = scope.Checks > 0 ? CheckInterval : Timeout.InfiniteTimeSpan,
         };
         var endpoints = Array.ConvertAll(scope.Endpoints, _calls.ConnectTo);
-        _client = new VigilClient(endpoints, options, _clock, StateClock.NoJitter, _context);
+        _client = new VigilClient(endpoints, options, new TwoClocks(_clock, _checks), StateClock.NoJitter, _context);
     }
 
     /// <inheritdoc/>
@@ -63,14 +68,14 @@ internal sealed class ClientActor : Actor<ClientAction, ClientOutput, ClientView
         var calls = _calls.List();
         Require(
             Array.Exists(_consumers, static consumer => consumer is not null)
-            || (calls.Length == 0 && _clock.PendingTimers == 0 && _context.IsFinished),
+            || (calls.Length == 0 && _clock.PendingTimers + _checks.PendingTimers == 0 && _context.IsFinished),
             Law.NoLeak,
             "A client without watches still has a call, a timer or a task.");
         var busy = Enumerable.Range(0, _consumers.Length).Where(index => _consumers[index] is { IsPulling: false });
         var (joined, tooSlow) = _client.Shared;
         var situations = (joined > 0 ? Situations.SharedWatch : Situations.None)
             | (tooSlow > 0 ? Situations.SlowConsumer : Situations.None);
-        return new ClientView(calls, [.. busy], _clock.PendingTimers, situations);
+        return new ClientView(calls, [.. busy], _clock.PendingTimers, _checks.PendingTimers, situations);
     }
 
     /// <remarks>The request on the new stream shows where the watch resumes.</remarks>
@@ -96,6 +101,9 @@ internal sealed class ClientActor : Actor<ClientAction, ClientOutput, ClientView
                 break;
             case ClientActionKind.FireTimer:
                 _clock.Fire(input.Target);
+                break;
+            case ClientActionKind.PeriodicCheck:
+                _checks.Fire(input.Target);
                 break;
             case ClientActionKind.Watch:
                 _context.Track(WatchAsync(input.Target, input.Argument));
@@ -173,6 +181,20 @@ internal sealed class ClientActor : Actor<ClientAction, ClientOutput, ClientView
     {
         _consumers[consumer.Index] = null;
         return consumer.Responses.DisposeAsync().AsTask();
+    }
+
+    /// <summary>Separates the timers of the periodic check, which would keep the system from coming to rest.</summary>
+    private sealed class TwoClocks(StateClock backoffs, StateClock checks) : TimeProvider
+    {
+        public override long TimestampFrequency => backoffs.TimestampFrequency;
+
+        public override long GetTimestamp() => backoffs.GetTimestamp();
+
+        public override DateTimeOffset GetUtcNow() => backoffs.GetUtcNow();
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            (dueTime > TimeSpan.Zero && dueTime <= CheckInterval ? checks : backoffs)
+                .CreateTimer(callback, state, dueTime, period);
     }
 
     private sealed record Consumer(int Index, int Start, WatchHandle Handle, CancellationTokenSource? Cancellation)

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Google.Protobuf.WellKnownTypes;
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Sim.Harness;
@@ -89,7 +90,13 @@ internal sealed class ClientCalls(Action<CallView, IMessage> onSent, Action<Call
         {
             await WriteAsync(request);
             await Responses.MoveNext(CancellationToken.None);
-            return ((IDeepCloneable<TResponse>)Responses.Current).Clone();
+
+            // A member rejects only revisions that it lacks, and sends the text of that error.
+            return Responses.Current switch
+            {
+                StringValue refusal => throw new RpcException(new Status(StatusCode.OutOfRange, refusal.Value)),
+                var response => ((IDeepCloneable<TResponse>)response).Clone(),
+            };
         }
 
         public void Close()
@@ -141,6 +148,6 @@ internal sealed class ClientCalls(Action<CallView, IMessage> onSent, Action<Call
         private static Metadata NoTrailers() => Metadata.Empty;
 
         private static NotSupportedException Unsupported(IMethod method) =>
-            new($"The client called {method.FullName}, but a state search serves only watches and ranges.");
+            new($"The client called {method.FullName}, but a state search has no streams but watches.");
     }
 }

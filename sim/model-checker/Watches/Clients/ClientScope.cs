@@ -24,6 +24,12 @@ internal sealed record ClientScope(string Name, Situations Required) : WatchScop
     /// <summary>The number of times that the members start again, with any revision that the leader has had.</summary>
     public int Resets { get; init; }
 
+    /// <summary>Whether the members name no epochs, and report a version of etcd that orders its progress.</summary>
+    public bool ActsAsEtcd { get; init; }
+
+    /// <summary>The number of times that the client checks a stream, or repeats a progress request.</summary>
+    public int Checks { get; init; }
+
     /// <inheritdoc cref="Client.VigilClientOptions.MergeWatches"/>
     public bool MergeWatches { get; init; }
 
@@ -45,9 +51,10 @@ internal sealed record ClientScope(string Name, Situations Required) : WatchScop
     /// <inheritdoc/>
     protected override string[] DescribeOwnBounds() =>
     [
-        Count(Endpoints.Length, "member"), Count(Consumers.Length, MergeWatches ? "merged watch" : "watch"),
+        Count(Endpoints.Length, "member") + (ActsAsEtcd ? " without epochs" : ""),
+        Count(Consumers.Length, MergeWatches ? "merged watch" : "watch"),
         Breaks == AnyNumber ? "any number of broken calls" : Count(Breaks, "broken call"),
-        Count(Crashes, "consumer crash"),
+        Count(Crashes, "consumer crash"), Count(Checks, "periodic check"),
         Resets == 0 ? "" : Count(Resets, "reset") + Kinds(Enum.GetValues<ResetKind>().Length),
     ];
 }

@@ -39,6 +39,8 @@ internal sealed class ClientSlot(ClientSpace space) : Slot<(int State, Ledger Le
                 space.Members[(int)call.Member].IfItCanTick(call.Index, Change(call, PassInterval))),
             .. Within(RequestProgress, Scope.ProgressRequests, watching).Select(consumer => space.Leader.WithStore(
                 (consumer, ledger[consumer].Next), AskForProgress)),
+            .. Within(PeriodicCheck, Scope.Checks, Enumerable.Range(0, client.Checks))
+                .Select(timer => Take(new(PeriodicCheck, timer))),
             .. Within(Cancel, Scope.Cancellations, watching).Select(consumer => Take(new(Cancel, consumer))),
             .. Within(Crash, Scope.Crashes, client.BusyConsumers).Select(consumer => Take(new(Crash, consumer))),
         ];
@@ -77,7 +79,7 @@ internal sealed class ClientSlot(ClientSpace space) : Slot<(int State, Ledger Le
     private ((int, Ledger), SlotOp[]) Take((int State, Ledger Ledger) value, ClientAction input)
     {
         var ledger = value.Ledger;
-        var isBounded = input.Kind is Watch or RequestProgress or Cancel or Crash
+        var isBounded = input.Kind is Watch or RequestProgress or Cancel or Crash or PeriodicCheck
             || (input.Kind == Break && Scope.Breaks != ClientScope.AnyNumber);
         if (input.Kind is Watch or Pull or RequestProgress or Cancel or Crash)
         {
@@ -121,6 +123,8 @@ internal sealed class ClientSlot(ClientSpace space) : Slot<(int State, Ledger Le
         Crash => Situations.Crash,
         Cancel => Situations.Cancellation,
         Deliver when space.Messages[input.Argument] is Api.WatchResponse { Fragment: true } => Situations.Fragment,
+        Deliver when space.Messages[input.Argument] is Api.RangeResponse { Kvs.Count: > 0 } && !Scope.Resync =>
+            Situations.ComparedKeys,
         FireTimer when Array.Exists(outputs, output =>
             output.Kind == ClientOutputKind.Sent && space.Messages[output.Argument] is Api.WatchRequest) =>
             Situations.Reconnect,

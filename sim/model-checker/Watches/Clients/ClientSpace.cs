@@ -18,7 +18,9 @@ internal sealed class ClientSpace : SlotSpace
         : base(scope.Required)
     {
         var empty = new ModelHistory();
-        var hasher = new StateHasher(scope.HashesDeadValues ? IgnoredFields.Rules : DeadValues.Rules);
+        var hasher = new StateHasher(scope.HashesDeadValues ? IgnoredFields.Rules
+            : scope.Checks > 0 ? DeadValues.RulesWithChecks
+            : DeadValues.Rules);
         Scope = scope;
         Oracle = new ConsumerOracle(scope, Messages);
         ClientStates = new(() => new ClientActor(scope, Messages), hasher);

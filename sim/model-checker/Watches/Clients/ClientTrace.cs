@@ -27,7 +27,7 @@ internal sealed class ClientTrace(StateTrace trace, ClientScope scope, MessageTa
     /// <summary>Adds an input of the client or a consumer. The oracle has already recorded it in the ledger.</summary>
     public void AddClientInput(ClientAction input, Ledger ledger)
     {
-        var who = input.Kind is Deliver or Break or FireTimer ? "client" : $"consumer {input.Target}";
+        var who = input.Kind is Deliver or Break or FireTimer or PeriodicCheck ? "client" : $"consumer {input.Target}";
         trace.Add(who, DescribeClientInput(input));
         if (input.Kind == Deliver)
         {
@@ -102,6 +102,7 @@ internal sealed class ClientTrace(StateTrace trace, ClientScope scope, MessageTa
         Deliver => $"receives {OnCall(input.Argument, input.Target)}",
         Break => $"{TraceLine.Fault}call {input.Target} breaks",
         FireTimer => "ends its backoff",
+        PeriodicCheck => "checks its stream",
         Watch => (scope.Consumers[input.Target] with { StartRevision = input.Argument }).Describe(),
         Pull => "asks for the next response",
         RequestProgress => "requests progress",

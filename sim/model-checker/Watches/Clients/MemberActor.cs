@@ -1,4 +1,7 @@
 using System.Collections.Specialized;
+using Google.Protobuf;
+using Google.Protobuf.WellKnownTypes;
+using Grpc.Core;
 using Vigil.Api;
 using Vigil.Replica;
 using Vigil.Seams;
@@ -23,6 +26,9 @@ internal sealed class MemberActor : Actor<ClientAction, int, MemberView>
 {
     /// <summary>More revisions than one run can write.</summary>
     public const int RevisionsPerRun = 8;
+
+    /// <summary>The first version of etcd 3.5 that sends progress only after all earlier events.</summary>
+    private const string EtcdVersion = "3.5.8";
 
     private static readonly ServerLimits Limits = new() { MaxFragmentBytes = 1 };
 
@@ -63,6 +69,9 @@ internal sealed class MemberActor : Actor<ClientAction, int, MemberView>
                 break;
             case ClientActionKind.Serve when _messages[input.Argument] is RangeRequest range:
                 ServeRange(range);
+                break;
+            case ClientActionKind.Serve when _messages[input.Argument] is StatusRequest:
+                Outputs?.Add(_messages.NumberOf(new StatusResponse { Version = EtcdVersion }));
                 break;
             default:
                 ApplyToSession(input, _sessions[input.Target] ??= OpenSession());
@@ -123,10 +132,17 @@ internal sealed class MemberActor : Actor<ClientAction, int, MemberView>
 
     private void ServeRange(RangeRequest request)
     {
-        var reading = new KvService(_member).Range(request, new ServerCall(_scope.FlushBytes, send: null));
-        Require(reading.IsCompleted, Law.Answered, "An in-memory member does not respond to a read immediately.");
-        var response = reading.GetAwaiter().GetResult();
-        Outputs?.Add(_messages.NumberOf(response));
+        try
+        {
+            var reading = new KvService(_member).Range(request, new ServerCall(_scope.FlushBytes, send: null));
+            Require(reading.IsCompleted, Law.Answered, "An in-memory member does not respond to a read immediately.");
+            var response = reading.GetAwaiter().GetResult();
+            Send(response, response.Header);
+        }
+        catch (RpcException refusal) when (refusal.StatusCode == StatusCode.OutOfRange)
+        {
+            Outputs?.Add(_messages.NumberOf(new StringValue { Value = refusal.Status.Detail }));
+        }
     }
 
     private void ApplyToSession(ClientAction input, Session session)
@@ -164,8 +180,17 @@ internal sealed class MemberActor : Actor<ClientAction, int, MemberView>
         return session;
     }
 
-    private void Send(ReadOnlyMemory<byte> response) =>
-        Outputs?.Add(_messages.NumberOf(WatchResponse.Parser.ParseFrom(response.Span)));
+    private void Send(ReadOnlyMemory<byte> encoded)
+    {
+        var response = WatchResponse.Parser.ParseFrom(encoded.Span);
+        Send(response, response.Header);
+    }
+
+    private void Send(IMessage response, ResponseHeader header)
+    {
+        header.Epoch = _scope.ActsAsEtcd ? 0 : header.Epoch;
+        Outputs?.Add(_messages.NumberOf(response));
+    }
 
     /// <summary>Each session has its own context and clock, so that the search can run it separately.</summary>
     private sealed record Session(ServerCall Call, StepContext Context, StateClock Clock);
