@@ -88,6 +88,13 @@ internal sealed class GatewayServer : IAsyncDisposable
         using var reader = new StreamReader(await response.Content.ReadAsStreamAsync());
         var lines = new List<string> { await reader.ReadLineAsync() ?? "" };
         (await PostAsync("/v3/kv/put", """{"key":"Zm9v","value":"YmFy"}""")).Dispose();
+
+        // The put's line is read before the delete is sent. Otherwise, a slow server sends both events in one line.
+        while (lines.Count < count - 1)
+        {
+            lines.Add(await reader.ReadLineAsync() ?? "(the stream is over)");
+        }
+
         (await PostAsync("/v3/kv/deleterange", """{"key":"Zm9v"}""")).Dispose();
         while (lines.Count < count)
         {
