@@ -17,6 +17,7 @@ internal sealed class Executions(CaseRunner runner)
     private readonly List<Func<SuiteRun, IEnumerable<Finding>>> _checks = [];
     private readonly List<Func<ExecutionHistory, Violation?>> _ownChecks = [];
     private readonly List<Share> _shares = [];
+    private int _pairPercent;
 
     /// <summary>Runs and checks the executions.</summary>
     public static implicit operator Property(Executions executions) => executions.ToProperty();
@@ -78,6 +79,14 @@ internal sealed class Executions(CaseRunner runner)
         return this;
     }
 
+    /// <summary>Fails the test unless a share of its executions exercise each of the <see cref="FeaturePairs"/>.</summary>
+    /// <remarks>It replaces the shares of <see cref="Require"/>, which describe the property's own cases.</remarks>
+    public Executions RequireEveryPair(int percent)
+    {
+        _pairPercent = percent;
+        return this;
+    }
+
     private static bool IsOfOracle(string check) => Law.All.Any(law => law.Name == check);
 
     private static IEnumerable<Finding> OracleFindings(SuiteRun run) =>
@@ -113,8 +122,23 @@ internal sealed class Executions(CaseRunner runner)
             histories.AddRange(run.Report is ExecutionReport report ? [report.History] : []);
         }
 
+        if (_pairPercent > 0)
+        {
+            histories.ForEach(CountPairs);
+            return true.ToProperty();
+        }
+
         return _shares.Where(static share => share.Percent > 0).Aggregate(
             true.ToProperty(),
             (result, share) => result.Classify(histories.Any(share.IsReached), share.Name, share.Percent));
+    }
+
+    private void CountPairs(ExecutionHistory history)
+    {
+        foreach (var (first, second) in FeaturePairs.Possible)
+        {
+            var hasBoth = history.Features.Contains(first) && history.Features.Contains(second);
+            PropertyRun.Current.CountPair($"{first} with {second}", hasBoth, _pairPercent);
+        }
     }
 }

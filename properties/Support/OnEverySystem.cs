@@ -38,6 +38,11 @@ public abstract class OnEverySystem
     [SeededProperty(MaxTest = 80)]
     public Property On_three_members_under_Coyote() => ForAll(OfCluster, Schedulers.Coyote, schedules: 1);
 
+    [SeededProperty(MaxTest = 500)]
+    public Property With_every_pair_of_features() => Prop.ForAll(
+        Cases.WithEveryFeature().WithShrinking(),
+        test => Holds(test.Simulate(Schedulers.Both).RequireEveryPair(percent: 1)));
+
     [SeededProperty(MaxTest = 240)]
     public Property Embedded_in_memory() => ForAll(Cases.WithFeatures().InMemory(), Schedulers.Both, schedules: 2);
 
@@ -57,6 +62,10 @@ public abstract class OnEverySystem
     [SeededProperty(MaxTest = 400)]
     [Trait("Category", "Long")]
     public Property On_three_members_in_a_long_search() => ForAll(OfCluster, Schedulers.Vigil, schedules: 5);
+
+    [SeededProperty(MaxTest = 4_000)]
+    [Trait("Category", "Long")]
+    public Property With_every_pair_in_a_long_search() => With_every_pair_of_features();
 
     [SeededProperty(MaxTest = 2_000)]
     [Trait("Category", "Long")]

@@ -14,11 +14,18 @@ internal static class SingleServer
     public static Gen<Case> InMemoryOrOnDisk(this Gen<Case> cases) =>
         from test in cases
         from hasDisk in Gen.Elements(false, false, true)
+        from onDisk in OnDisk(test)
+        select hasDisk ? onDisk : InMemory(test);
+
+    /// <summary>Runs a case on an in-memory server, with disconnects instead of restarts.</summary>
+    public static Case InMemory(Case test) =>
+        new(test.Workload with { Faults = [.. test.Workload.Faults.Select(WithoutRestart)] });
+
+    /// <summary>Runs a case on one member with a disk.</summary>
+    public static Gen<Case> OnDisk(Case test) =>
         from bytes in SnapshotBytes
         let plain = test.Workload
-        select new Case(hasDisk
-            ? WithDisk(plain with { World = plain.World with { SnapshotAfterBytes = bytes } })
-            : plain with { Faults = [.. plain.Faults.Select(WithoutRestart)] });
+        select new Case(WithDisk(plain with { World = plain.World with { SnapshotAfterBytes = bytes } }));
 
     /// <summary>Gives the server a disk if it restarts.</summary>
     public static Workload WithDiskIfNeeded(Workload workload) =>

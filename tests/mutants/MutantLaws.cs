@@ -57,9 +57,10 @@ public sealed class MutantLaws(ITestOutputHelper output)
     [Fact]
     public void A_failure_names_the_settings_that_it_needs()
     {
-        var schedule = Explained.Find("RepeatAfterSync", "Unique");
+        // This bug needs a full buffer, which no short execution has with the default settings.
+        var schedule = Explained.Find("DropWhenBlocked", "Reliable");
         var text = FailureText.Write(schedule.Run(), schedule, 1, null);
-        Assert.Matches("\nsettings  .*BufferEventsMax = \\d", text);
+        Assert.Matches("\nsettings  .*Buffer", text);
         Assert.DoesNotContain("Members = ", text, StringComparison.Ordinal);
     }
 

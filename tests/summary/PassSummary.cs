@@ -26,6 +26,12 @@ internal static partial class PassSummary
             rows.Insert(0, Row("Property", "Cases", "Executions", "Distinct interleavings", "Under Coyote"));
         }
 
+        var pairs = tests.Select(static test => ExercisedPairs.Find(test.Output)).OfType<ExercisedPairs>();
+        if (pairs.MinBy(static one => (one.Reached, one.MinExecutions)) is { } fewest)
+        {
+            rows.Add($"{fewest}");
+        }
+
         var scopes = tests.Select(static test => VisitedLine().Match(test.Output))
             .Where(static line => line.Success).Select(static line => CheckedWork.Read(line.Groups[1])).ToList();
         if (scopes.Count > 0)

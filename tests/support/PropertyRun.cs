@@ -23,6 +23,9 @@ internal sealed class PropertyRun(SeededRun seeded, Type testClass, Func<bool> i
     /// <summary>The orders of steps that the tests of each class have run in this process.</summary>
     private static readonly HashSet<(Type Class, ulong Order)> Interleavings = [];
 
+    /// <summary>The number of executions that have exercised each required pair of features.</summary>
+    private readonly Dictionary<string, int> _pairs = new(StringComparer.Ordinal);
+
     private CheckedWork _work = new();
     private bool _isBeyondQuota;
 
@@ -158,6 +161,13 @@ internal sealed class PropertyRun(SeededRun seeded, Type testClass, Func<bool> i
         }
     }
 
+    /// <summary>Counts an execution for a pair of features, which a share of all executions must exercise.</summary>
+    public void CountPair(string pair, bool isExercised, int atLeastPercent)
+    {
+        _pairs[pair] = _pairs.GetValueOrDefault(pair) + (isExercised ? 1 : 0);
+        seeded.Shares.Count(pair, isExercised, atLeastPercent);
+    }
+
     /// <summary>Notes a case that has failed. The first one is printed at once, unless the test expects it.</summary>
     /// <param name="check">The name of the check.</param>
     /// <param name="size">The size of the case.</param>
@@ -231,6 +241,7 @@ internal sealed class PropertyRun(SeededRun seeded, Type testClass, Func<bool> i
         }
 
         output += failure is null && _work.Cases > 0 ? $"{_work}\n" : "";
+        output += failure is null && _pairs.Count > 0 ? $"{ExercisedPairs.Of(_pairs.Values)}\n" : "";
         return (output, failure, ShrunkSize);
     }
 

@@ -62,7 +62,10 @@ internal abstract class ConformanceCheck
     protected FaultInjector CreateInjector(SimNetwork network) => new(
         Workload.Faults, Servers, network, History, World.Test,
         client => Clients[client % Clients.Count].Process,
-        (client, step) => Clients[client % Clients.Count].TakeBeside(step));
+        (client, step) => Clients[client % Clients.Count].TakeBeside(step))
+    {
+        ClientNames = Clients.ConvertAll(static client => client.Process.Name),
+    };
 
     /// <summary>Runs both phases, and stops the watches. A violation doesn't end the execution.</summary>
     protected async Task DriveAsync(FaultInjector faults)

@@ -19,6 +19,7 @@ internal sealed class Execution : ConformanceCheck
     private readonly FaultInjector _faults;
     private readonly LeaseBook _leases = new();
     private readonly WatcherTrace? _watchers;
+    private readonly WeakEtcd? _etcd;
     private TimeSpan _busy;
     private ulong? _class;
     private bool _isEnding;
@@ -50,6 +51,12 @@ internal sealed class Execution : ConformanceCheck
         for (var i = 0; i < workload.Clients.Count; i++)
         {
             Clients.Add(NewClient(i, workload.Clients[i]));
+        }
+
+        if (workload.World.Etcd != EtcdVersion.None)
+        {
+            _etcd = WeakEtcd.Imitate(world, workload.World.Etcd, name =>
+                Clients.Exists(client => client.Process.Name == name && client.User is not (null or SimUsers.Root)));
         }
 
         if (trace is not null)
@@ -233,12 +240,21 @@ internal sealed class Execution : ConformanceCheck
     private ExecutionReport Judge()
     {
         var (history, verdict) = Judge(hasOneMember: !_servers.HasMembers || IsStandalone);
+        foreach (var feature in ExercisedFeatures.Find(Workload.World, history, Clients, _etcd))
+        {
+            History.Exercise(feature);
+        }
+
         HashCheck.Check(history.Hashes, verdict.AppliedUnknownWrites == 0 ? verdict.Order : null, Fail);
         var coverage = CoverageFinder.History(
             history, verdict.Order, _servers.Totals, [.. Clients.Select(client => client.Shared)]);
         coverage.Add(_faults.Reached);
         coverage.Reach(CoveragePoint.AlarmDisarmed, _servers.Alarms.Disarmed);
-        BatchSizeCheck.Check(history, Workload.World, Fail);
+        if (_etcd is null)
+        {
+            BatchSizeCheck.Check(history, Workload.World, Fail);
+        }
+
         CoverageFinder.Reach(coverage, _servers);
         coverage.Reach(CoveragePoint.ClockDrift, Workload.World.ServerDrift != Workload.World.ClientDrift ? 1 : 0);
         foreach (var stats in _servers.Stores.Select(store => store.ReadStats()))
@@ -285,9 +301,14 @@ internal sealed class Execution : ConformanceCheck
     {
         try
         {
-            while (IsStandalone && _network.ServerOf(_servers.Names[0]) is null && _scheduler.Now < Times.Healing)
+            while (!IsReady() && _scheduler.Now < Times.Healing)
             {
                 await World.Delay(ClusterPlan.Tick);
+            }
+
+            if (Workload.World.HasUsers)
+            {
+                await SimUsers.EnableAsync(_network.Connect(_driver, _servers.Names[0]));
             }
 
             await DriveAsync(_faults);
@@ -297,6 +318,10 @@ internal sealed class Execution : ConformanceCheck
         {
             Failed(_driver.Name, failure);
         }
+
+        // Otherwise, the first election overlaps the scripts.
+        bool IsReady() =>
+            !(IsStandalone || Workload.World.HasUsers) || _servers.Names.All(name => _network.ServerOf(name) is not null);
     }
 
     /// <summary>

@@ -33,5 +33,8 @@ internal sealed record Workload(
 }
 
 /// <summary>The script of one client.</summary>
-/// <param name="Steps">The steps. Each one waits for the previous one, except that watches run concurrently.</param>
+/// <param name="Steps">
+/// The steps. Each waits for the previous one, except for <see cref="WorldOptions.OverlappingSteps"/>. Watches run
+/// concurrently.
+/// </param>
 internal sealed record ClientScript(IReadOnlyList<ScriptStep> Steps);

@@ -185,6 +185,21 @@ internal sealed record WorldOptions
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public Tuning Tuning { get; init; }
 
+    /// <summary>After how many milliseconds an unused token expires; 0 for servers without authentication.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int TokenTtlMs { get; init; }
+
+    /// <summary>The number of further steps that a client begins before it waits for a step; 0 for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int OverlappingSteps { get; init; }
+
+    /// <summary>The version of etcd whose watches the servers imitate.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public EtcdVersion Etcd { get; init; }
+
+    /// <summary>Whether authentication is enabled before the scripts begin.</summary>
+    internal bool HasUsers => TokenTtlMs > 0;
+
     /// <summary>Above the size of every normal request in a workload, but low enough for a test to exceed.</summary>
     private const int RequestBytesMax = 128 * 1024;
 

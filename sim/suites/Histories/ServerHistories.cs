@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
@@ -78,9 +77,7 @@ internal sealed class ServerHistories : IHistoryHost
     public async Task<Func<long, Task>> BackUpAsync()
     {
         await using var client = NewClient(_living);
-        byte[] file = [.. (await client.SnapshotAsync().ToListAsync()).SelectMany(static part => part.Blob)];
-        var backup = Backup.Read(
-            (at, bytes) => [file.AsMemory((int)at, (int)bytes)], file.Length - SHA256.HashSizeInBytes, file.Length);
+        var backup = BackupRestore.Read(await client.SnapshotAsync().ToListAsync());
         return bump => RestoreAsync(backup, bump);
     }
 
@@ -146,20 +143,9 @@ internal sealed class ServerHistories : IHistoryHost
         await WaitForLeaderAsync();
     }
 
-    private async Task RestoreAsync(Backup backup, long bump)
-    {
-        var founders = string.Join(',', _cluster.Names.Select(static name => $"{name}={MemberConnector.UrlOf(name)}"));
-        var initial = InitialCluster.Parse(founders, SimCluster.Token);
-        var members = new List<(MemberHost, ServerIdentity, DiskImage)>();
-        foreach (var member in _cluster.Members)
-        {
-            var (disk, own) = (new DiskImage(member.Name), initial.Members.Single(one => one.Name == member.Name));
-            await backup.RestoreAsync(new SimDisk(_world.Test, disk), initial, own, bump, mayHaveLostWrites: true);
-            members.Add((member, member.Identity with { ClusterId = backup.ClusterIdOf(initial, bump) }, disk));
-        }
-
-        await ReplaceAsync(members);
-    }
+    private async Task RestoreAsync(Backup backup, long bump) => await ReplaceAsync(
+        await new BackupRestore(_cluster, _world.Network, _world.Test)
+            .CreateDirectoriesAsync(backup, bump, mayHaveLostWrites: true));
 
     private async Task ReplaceAsync(List<(MemberHost Member, ServerIdentity Identity, DiskImage Disk)> members)
     {

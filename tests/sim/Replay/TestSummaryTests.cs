@@ -95,12 +95,15 @@ public sealed class TestSummaryTests
         Property                 Cases  Executions  Distinct interleavings  Under Coyote
         GapFreeWatches           1,400       3,400                   2,990           88%
         Other                        5          10                       9            0%
+        Pairs of features: 2 of 3, each in at least 7 of a property's executions.
         The model checker visited all 1,000,020 states of 2 scopes.
         """,
         Summarize(
             ("Vigil.Properties.Other.A", "Passed", $"{new CheckedWork(5, 10, 9)}"),
             ("Vigil.Properties.GapFreeWatches.A", "Passed", $"Ok.\n{new CheckedWork(1_000, 3_000, 2_990, 3_000)}\n"),
             ("Vigil.Properties.GapFreeWatches.B", "Passed", $"{new CheckedWork(400, 400)}"),
+            ("Pairs(1)", "Passed", $"{ExercisedPairs.Of([4, 5, 6])}"),
+            ("Pairs(2)", "Passed", $"{ExercisedPairs.Of([9, 0, 7])}"),
             ("Scope(1)", "Passed", PassSummary.Visited(1_000_000)),
             ("Scope(2)", "Passed", PassSummary.Visited(20))),
         ignoreLineEndingDifferences: true);

@@ -1,3 +1,5 @@
+using System.Collections.Frozen;
+
 namespace Vigil.Sim.Harness;
 
 /// <summary>
@@ -33,6 +35,9 @@ internal sealed record ExecutionHistory(
 
     /// <summary>The periods in which an operator waited for a transfer of leadership.</summary>
     internal IReadOnlyList<(TimeSpan Begin, TimeSpan End)> Transfers { get; init; } = [];
+
+    /// <summary>The features that have had an effect. No law looks at them.</summary>
+    public IReadOnlySet<CrossedFeature> Features { get; init; } = FrozenSet<CrossedFeature>.Empty;
 
     /// <summary>How often a user of a watch crashed and resumed from a saved position.</summary>
     public int Revivals { get; init; }

@@ -21,6 +21,7 @@ internal sealed class HistoryRecorder(TimeProvider time, int serverDrift = 0)
     private readonly List<HashRecord> _hashes = [];
     private readonly List<HistoryNote> _notes = [];
     private readonly List<(TimeSpan Begin, TimeSpan End)> _transfers = [];
+    private readonly HashSet<CrossedFeature> _features = [];
     private int _revivals;
     private int _recreations;
     private readonly long _start = time.GetTimestamp();
@@ -133,6 +134,15 @@ internal sealed class HistoryRecorder(TimeProvider time, int serverDrift = 0)
     /// <summary>Records that a watch was created with the ID of an ended watch of the same stream.</summary>
     public void Recreated() => _recreations++;
 
+    /// <summary>Records that a feature has had an effect, if a condition holds.</summary>
+    public void Exercise(CrossedFeature feature, bool when = true)
+    {
+        if (when)
+        {
+            _features.Add(feature);
+        }
+    }
+
     /// <summary>Records a fault.</summary>
     /// <param name="text">A short description.</param>
     /// <param name="effect">The effect on the processes involved.</param>
@@ -163,6 +173,7 @@ internal sealed class HistoryRecorder(TimeProvider time, int serverDrift = 0)
             Hashes = _hashes,
             Notes = _notes,
             Transfers = _transfers,
+            Features = _features,
             Revivals = _revivals,
             Recreations = _recreations,
         };
@@ -177,10 +188,6 @@ internal sealed class HistoryRecorder(TimeProvider time, int serverDrift = 0)
     /// <summary>Whether a lease would end earlier than a response promised, if a member gave it so much time.</summary>
     internal bool IsTooShort(long id, long seconds, TimeSpan left) => _leases.IsTooShort(id, seconds, left, Now);
 
-    /// <summary>
-    /// Returns the next sequence number. Leases whose guaranteed TTL is over by now are recorded first, as
-    /// revocations that the store may perform on its own at any later time.
-    /// </summary>
     /// <summary>Runs a transfer of leadership, and records its period.</summary>
     internal async Task RecordTransferAsync(Func<Task> transfer)
     {
@@ -189,6 +196,10 @@ internal sealed class HistoryRecorder(TimeProvider time, int serverDrift = 0)
         _transfers.Add((begin, Now));
     }
 
+    /// <summary>
+    /// Returns the next sequence number. Leases whose guaranteed TTL is over by now are recorded first, as
+    /// revocations that the store may perform on its own at any later time.
+    /// </summary>
     private long Next()
     {
         foreach (var lease in _leases.TakeExpired(Now))

@@ -1,3 +1,4 @@
+using Grpc.Core.Interceptors;
 using Vigil.Client;
 using Vigil.Sim.Engine;
 
@@ -23,8 +24,10 @@ internal sealed class ClientFactory(
     {
         var known = world.KnowsOneMember ? 1 : servers.Names.Count;
         var connections = Enumerable.Range(number, known)
-            .Select(i => network.Connect(process, servers.Names[i % servers.Names.Count])).ToArray();
-        var options = OptionsOf(number);
+            .Select(i => network.Connect(process, servers.Names[i % servers.Names.Count]))
+            .Select(connection => connection.Intercept(new PipelineObserver(history))).ToArray();
+        var user = world.HasUsers ? SimUsers.UserOf(script) : null;
+        var options = OptionsOf(number) with { User = user, Password = user is null ? "" : SimUsers.Password };
         var pacing = new Pacing(process, options, known, fail);
         var client = new VigilClient(
             [.. connections.Select(connection => new PacedInvoker(connection, pacing))],
@@ -52,6 +55,9 @@ internal sealed class ClientFactory(
         {
             Limits = new CallLimits(process, options.RequestTimeout, world.GivesUpAfter, isCalm, fail),
             Pacing = pacing,
+            User = user,
+            OverlappingSteps = world.OverlappingSteps,
+            MayGetEarlyProgress = world.Etcd == EtcdVersion.Etcd34,
             RequiresLeader = world.RequiresLeader,
             FragmentBytes = world.ToServerLimits().FragmentBytes,
         };

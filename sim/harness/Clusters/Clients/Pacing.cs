@@ -112,7 +112,7 @@ internal sealed class Pacing(SimProcess client, VigilClientOptions options, int 
     public void Begin(object request)
     {
         var tries = TriesOf(request);
-        if (tries.Count > 0 && tries.End is { } end && IsCalmSince(end))
+        if (tries.Count > 0 && tries.End is { } end && IsCalmSince(end) && SeesAllAttempts)
         {
             var pause = client.Clock.GetElapsedTime(end.At);
             var rounds = tries.Count % servers == 0 ? tries.Count / servers : 0;
@@ -126,7 +126,8 @@ internal sealed class Pacing(SimProcess client, VigilClientOptions options, int 
         }
 
         tries.Count++;
-        if (tries.Count > options.AttemptsMax && !tries.IsUnlimited && !AllRetriesUnlimited)
+        var logins = options.User is null ? 0 : CallHeaders.MaxLogins;
+        if (tries.Count - logins > options.AttemptsMax && !tries.IsUnlimited && !AllRetriesUnlimited)
         {
             fail(Law.BacksOff, $"{client.Name} sent {request} {tries.Count} times, not at most {options.AttemptsMax}.");
         }
@@ -173,7 +174,7 @@ internal sealed class Pacing(SimProcess client, VigilClientOptions options, int 
             fail(Law.BacksOff, $"A watch of {client.Name} was interrupted once, but counted {failures} failures.");
         }
 
-        if (!_streams.Any(end => IsPauseOf(end, failures) || IsExcuse(end)))
+        if (SeesAllAttempts && !_streams.Any(end => IsPauseOf(end, failures) || IsExcuse(end)))
         {
             fail(
                 Law.BacksOff,
@@ -181,6 +182,9 @@ internal sealed class Pacing(SimProcess client, VigilClientOptions options, int 
                 + $"{Longest(failures).TotalMilliseconds} ms before, or half of that.");
         }
     }
+
+    /// <summary>An attempt that fails in its login sends no request, so the pauses around it can't be judged.</summary>
+    private bool SeesAllAttempts => options.User is null;
 
     private Moment Now => new(client.Clock.GetTimestamp(), client.Disturbances);
 

@@ -10,6 +10,9 @@ namespace Vigil.Sim.Harness;
 /// <param name="leases">The leases of all clients.</param>
 internal abstract class ScriptRunner(int number, ClientScript script, HistoryRecorder history, LeaseBook leases)
 {
+    /// <inheritdoc cref="WorldOptions.OverlappingSteps"/>
+    public int OverlappingSteps { get; init; }
+
     /// <summary>The client's index, from 0.</summary>
     protected int Number => number;
 
@@ -36,8 +39,18 @@ internal abstract class ScriptRunner(int number, ClientScript script, HistoryRec
     {
         while (!IsStopping && Position + 1 < script.Steps.Count)
         {
-            await TakeAsync(script.Steps[++Position]);
-            await ThinkAsync();
+            var count = Math.Min(1 + OverlappingSteps, script.Steps.Count - Position - 1);
+            var steps = new List<Task>(count);
+            while (steps.Count < count)
+            {
+                steps.Add(TakeAsync(script.Steps[++Position]));
+            }
+
+            foreach (var step in steps)
+            {
+                await step;
+                await ThinkAsync();
+            }
         }
     }
 

@@ -48,6 +48,12 @@ internal sealed class SimClient(
     /// <summary>Whether its watches require a leader. Otherwise, they also observe members that are cut off.</summary>
     public bool RequiresLeader { get; init; }
 
+    /// <summary>The name with which it logs in; null without authentication.</summary>
+    public string? User { get; init; }
+
+    /// <inheritdoc cref="WatchConsumer.MayGetEarlyProgress"/>
+    public bool MayGetEarlyProgress { get; init; }
+
     /// <summary>The maximum size in bytes of a fragment of a watch response; null if it is unknown.</summary>
     public int? FragmentBytes { get; init; }
 
@@ -314,6 +320,7 @@ internal sealed class SimClient(
             Clock = clock,
             Pacing = Pacing,
             RequiresLeader = RequiresLeader,
+            MayGetEarlyProgress = MayGetEarlyProgress,
         };
         var id = consumer.Id;
         History.Note($"client {Number}", () => OptionsOf(id, step));
@@ -328,6 +335,7 @@ internal sealed class SimClient(
         var consumer = new StreamConsumer(servers, Number, step, Start, History, _pauses, fail)
         {
             Clock = clock,
+            User = User,
             FragmentBytes = FragmentBytes,
             OnUnimplemented = OnUnimplemented,
             OnResponse = OnWatchResponse,

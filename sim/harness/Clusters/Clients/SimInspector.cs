@@ -28,9 +28,9 @@ internal sealed class SimInspector(
         var member = step.Member % servers.Names.Count;
         var server = network.Connect(process, servers.Names[member]);
         using var timeout = new CancellationTokenSource(Timeout, process.Clock);
-        var options = new CallOptions(cancellationToken: timeout.Token);
         try
         {
+            var options = await SimUsers.LogInAsync(server, SimUsers.OperatorOf(servers), timeout.Token);
             await (step.What switch
             {
                 StatusKind.Status => CheckStatusAsync(new Api.Maintenance.MaintenanceClient(server), member, options),

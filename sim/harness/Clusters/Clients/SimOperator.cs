@@ -71,10 +71,10 @@ internal sealed class SimOperator(
         using var timeout = new CancellationTokenSource(Timeout, process.Clock);
         try
         {
-            var endpoint = new Api.Maintenance.MaintenanceClient(network.Connect(process, name));
-            using var call = endpoint.HashKVAsync(
-                new Api.HashKVRequest { Revision = Math.Max(0, revision) },
-                new CallOptions(cancellationToken: timeout.Token));
+            var server = network.Connect(process, name);
+            var options = await SimUsers.LogInAsync(server, SimUsers.OperatorOf(servers), timeout.Token);
+            using var call = new Api.Maintenance.MaintenanceClient(server)
+                .HashKVAsync(new Api.HashKVRequest { Revision = Math.Max(0, revision) }, options);
             var answer = await call.ResponseAsync;
             history.Hash(new HashRecord(
                 name, Math.Max(0, revision), Math.Max(0, answer.CompactRevision), answer.HashRevision, answer.Hash)

@@ -60,6 +60,9 @@ internal sealed class StreamConsumer(
     /// <summary>Measures the pauses between streams.</summary>
     public required TimeProvider Clock { get; init; }
 
+    /// <inheritdoc cref="SimClient.User"/>
+    public string? User { get; init; }
+
     /// <inheritdoc cref="SimClient.FragmentBytes"/>
     public int? FragmentBytes { get; init; }
 
@@ -156,6 +159,27 @@ internal sealed class StreamConsumer(
     private static bool IsCancellation(Exception failure) =>
         failure is OperationCanceledException or RpcException { StatusCode: StatusCode.Cancelled };
 
+    private static bool HasExpired(WatchResponse response) => response is { Created: true, Canceled: true }
+        && response.CancelReason.EndsWith(EtcdErrors.InvalidAuthToken.Message, StringComparison.Ordinal);
+
+    /// <returns>Null if the server can't serve a login now.</returns>
+    private async ValueTask<CallOptions?> TryLogInAsync(CallInvoker server, CancellationToken stop)
+    {
+        try
+        {
+            return await SimUsers.LogInAsync(server, User, stop);
+        }
+        catch (RpcException failure)
+        {
+            if (!BrokenConnection.Ended(failure))
+            {
+                StatusCheck.Check(failure, Outcome.Unknown, $"The login of {User}", fail);
+            }
+
+            return null;
+        }
+    }
+
     /// <summary>Reads one stream to its end, and returns whether its watches are to resume.</summary>
     private async Task<bool> ReadAsync(CallInvoker server, CancellationToken stop)
     {
@@ -163,11 +187,23 @@ internal sealed class StreamConsumer(
         var ending = "without a status";
         try
         {
-            using var call = new Watch.WatchClient(server).Watch(new CallOptions(cancellationToken: stop));
+            if (await TryLogInAsync(server, stop) is not { } options)
+            {
+                return step.Resumes && !stop.IsCancellationRequested;
+            }
+
+            using var call = new Watch.WatchClient(server).Watch(options);
             _requests = new RequestWriter(call.RequestStream, stop);
             SendCreations();
             while (await call.ResponseStream.MoveNext(stop))
             {
+                if (User is not null && HasExpired(call.ResponseStream.Current))
+                {
+                    // A stream keeps its first token, so only a new stream can create watches.
+                    ending = null;
+                    break;
+                }
+
                 if (fragments.Join(call.ResponseStream.Current) is { } whole)
                 {
                     CheckOrder(() => Record(whole));

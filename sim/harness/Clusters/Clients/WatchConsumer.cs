@@ -65,6 +65,12 @@ internal sealed class WatchConsumer(
     /// <summary>See <see cref="ClientWatchOptions.RequireLeader"/>.</summary>
     public bool RequiresLeader { get; init; }
 
+    /// <summary>
+    /// Whether the server's response to a progress request can overtake events. Such a response then promises nothing,
+    /// and the watch must still deliver every event.
+    /// </summary>
+    public bool MayGetEarlyProgress { get; init; }
+
     /// <summary>The highest revision of a delivered event; 0 for none.</summary>
     public long Seen { get; private set; }
 
@@ -256,6 +262,7 @@ internal sealed class WatchConsumer(
         _isFirst = saved is null;
         _hasReportedCreation = false;
         history.Revived();
+        history.Exercise(CrossedFeature.SavedPosition, when: saved is not null);
     }
 
     private void Record(WatchResponse response, ClientWatchOptions options)
@@ -314,11 +321,21 @@ internal sealed class WatchConsumer(
                 fail(Law.Filtered, $"{_record} got a progress notification, which it did not request.");
             }
 
-            history.Progress(_record, response.Header.Revision, isAnswer: response.WatchId == -1);
+            if (MayBeEarly(response))
+            {
+                var (id, revision) = (_record.Id, response.Header.Revision);
+                history.Note($"client {clientNumber}", () => $"watch {id} gets progress at {revision}, maybe early");
+            }
+            else
+            {
+                history.Progress(_record, response.Header.Revision, isAnswer: response.WatchId == -1);
+            }
         }
     }
 
-    private static long NextAfter(WatchResponse response) => response.Created ? 0
+    private bool MayBeEarly(WatchResponse response) => MayGetEarlyProgress && response.WatchId == -1;
+
+    private long NextAfter(WatchResponse response) => response.Created || MayBeEarly(response) ? 0
         : response.Events.Count > 0 ? response.Events[^1].Kv.ModRevision + 1
         : response.Header.Revision + 1;
 

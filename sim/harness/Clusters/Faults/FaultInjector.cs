@@ -24,6 +24,9 @@ internal sealed class FaultInjector(
     /// <summary>The coverage points of the faults that were injected.</summary>
     public CoverageCounts Reached { get; } = new();
 
+    /// <summary>The names of all clients, which <see cref="FaultKind.Restore"/> needs.</summary>
+    public IReadOnlyList<string> ClientNames { get; init; } = [];
+
     /// <summary>Injects the faults until some work has ended, and then ends them.</summary>
     /// <param name="name">The name of the task that injects the faults without a point.</param>
     /// <param name="work">Starts the work.</param>
@@ -154,6 +157,8 @@ internal sealed class FaultInjector(
             FaultKind.Pause => HoldAsync(Pause(Victim(fault))),
             FaultKind.SlowProcess => HoldAsync(SlowProcess(fault, Victim(fault))),
             FaultKind.ClockJump => Now(() => Jump(fault, Victim(fault))),
+            FaultKind.Restore when servers is SimCluster cluster => new BackupRestore(cluster, network, process)
+                .StrikeAsync(cluster.Members[cluster.Resolve(fault.Member)], ClientNames, history),
             _ => _cluster?.StrikeAsync(fault, stop) ?? Task.CompletedTask,
         };
 
@@ -184,7 +189,7 @@ internal sealed class FaultInjector(
         FaultKind.PeerPartition => CoveragePoint.PeerPartition,
         FaultKind.PeerMute or FaultKind.PeerDeaf => CoveragePoint.PeerHalfOpen,
         FaultKind.PeerReset => CoveragePoint.PeerReset,
-        FaultKind.PowerCut => CoveragePoint.PowerCut,
+        FaultKind.PowerCut or FaultKind.Restore => CoveragePoint.PowerCut,
         FaultKind.SlowDisk => CoveragePoint.SlowDisk,
         FaultKind.FailingDisk => CoveragePoint.FailingDisk,
         FaultKind.FullDisk => CoveragePoint.FullDisk,
@@ -231,6 +236,7 @@ internal sealed class FaultInjector(
 
         var member = members.Resolve(fault.Member);
         history.Fault($"{what}, to restart after {fault.LastsMs} ms", FaultEffect.Replaces, name);
+        history.Exercise(CrossedFeature.Crash, when: members.Members[member].Store?.ReadStats().Revision > 1);
         members.Kill(member, isSilent);
         await process.WaitForEndAsync(fault.LastsMs, stop);
         history.Fault($"{called} restarts", FaultEffect.Replaces, name);

@@ -136,8 +136,9 @@ internal sealed class MemberOperator(SimCluster cluster, SimNetwork network, Sim
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stop);
         try
         {
-            using var call = request(
-                network.Connect(caller, member.Name), new CallOptions(cancellationToken: either.Token));
+            var server = network.Connect(caller, member.Name);
+            var options = await SimUsers.LogInAsync(server, SimUsers.OperatorOf(cluster), either.Token);
+            using var call = request(server, options);
             return await call.ResponseAsync;
         }
         catch (RpcException)

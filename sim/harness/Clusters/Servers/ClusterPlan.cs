@@ -124,6 +124,13 @@ internal sealed record ClusterPlan(
             : Node.LeaseGrace,
     };
 
+    /// <summary>Forgets the confirmed puts that a restore has lost.</summary>
+    public void ForgetWritesAfter(long revision)
+    {
+        Written.Value = Math.Min(Written.Value, revision);
+        Puts.RemoveAll(put => put.Revision > revision);
+    }
+
     /// <summary>The seams of a server's process.</summary>
     public MemberSeams SeamsOf(SimProcess process) =>
         new(process.Clock, LeaseIds?.Of(process) ?? process, process, OnFailure)
@@ -160,12 +167,14 @@ internal sealed record ClusterPlan(
             FillBytes = (int)Math.Min(FillBytes, world.SegmentBytes),
             Scale = world.Tuning.HasFlag(Tuning.SmallLog) ? StorageScale.Small : StorageScale.Default,
         };
-        return new ClusterPlan(world, world.ToStoreOptions(), node, storage, world.ToServerLimits(), onFailure)
+        var plan = new ClusterPlan(world, world.ToStoreOptions(), node, storage, world.ToServerLimits(), onFailure)
         {
             OnBroken = onBroken,
             Alarms = new AlarmTracker(onBroken),
             Snapshots = new SnapshotCheck(onBroken),
             Secret = world.HasPeerSecret ? new PeerSecret("nobody else knows it"u8) : null,
         };
+        var tokenTtl = TimeSpan.FromMilliseconds(world.TokenTtlMs);
+        return world.HasUsers ? plan with { HasUsers = true, Auth = plan.Auth with { TokenTtl = tokenTtl } } : plan;
     }
 }

@@ -337,8 +337,11 @@ internal sealed class MemberHost : ServerHost
             heap);
         heap?.Account = memory;
         var options = _plan.NodeOf(Name);
+        var seams = _plan.SeamsOf(process);
         var assembly = new MemberAssembly(
-            _plan.SeamsOf(process) with { Memory = memory },
+
+            // As in a host, an interceptor needs responses with all their pairs.
+            seams with { Memory = memory, EncodesResponses = seams.EncodesResponses && _network.Intercept is null },
             Identity,
             new WatchableStore(_plan.Memory?.Limit(_plan.Store) ?? _plan.Store),
             _plan.Limits,

@@ -21,6 +21,15 @@ internal sealed class WeakCall(WeakEtcd etcd, SimProcess member, string client) 
             throw Unknown(error == Weakness.Overload ? "etcdserver: too many requests" : "raft proposal dropped");
         }
 
+        if (request is StatusRequest)
+        {
+            etcd.StatusRequests++;
+            if (etcd.DeniesStatusTo?.Invoke(client) == true)
+            {
+                throw EtcdErrors.PermissionDenied.ToException();
+            }
+        }
+
         object response = request switch
         {
             RangeRequest range => await new WeakReads(etcd).RangeAsync(range, ServeAsync<RangeResponse>),
@@ -32,9 +41,10 @@ internal sealed class WeakCall(WeakEtcd etcd, SimProcess member, string client) 
             status.Version = "3.7.1";
         }
 
-        if (response is StatusResponse old && etcd.Has(Weakness.EarlyProgress))
+        if (response is StatusResponse old
+            && (etcd.Has(Weakness.EarlyProgress) ? "3.4.23" : etcd.OldVersion) is { } version)
         {
-            (old.Version, old.StorageVersion) = ("3.4.23", "");
+            (old.Version, old.StorageVersion) = (version, "");
         }
 
         etcd.RemoveHistory((IMessage)response);

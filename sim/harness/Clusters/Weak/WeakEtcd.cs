@@ -53,6 +53,18 @@ internal sealed class WeakEtcd
     /// <summary>Whether a client's calls can get <see cref="Weakness.Errors"/> now; null if no client's can.</summary>
     public Func<string, bool>? FailsCallsOf { get; set; }
 
+    /// <summary>The version that members report without a storage version; null for that of the behaviors.</summary>
+    public string? OldVersion { get; init; }
+
+    /// <summary>The cluster ID in responses without an epoch; null for the members' own.</summary>
+    public ulong? ClusterId { get; init; }
+
+    /// <summary>Whether a client may not read the status; null if all may.</summary>
+    public Func<string, bool>? DeniesStatusTo { get; init; }
+
+    /// <summary>The number of requests for the status that have arrived.</summary>
+    public int StatusRequests { get; set; }
+
     /// <summary>The keys that etcd would have visited: each read counts its whole range, whatever its limit.</summary>
     public long VisitedKeys { get; set; }
 
@@ -68,6 +80,24 @@ internal sealed class WeakEtcd
         return new(world, network ?? world.Network, chosen.Aggregate(Weakness.None, static (all, kind) => all | kind));
     }
 
+    /// <summary>Adds a layer with the watches of one version. Reads and writes stay those of the model.</summary>
+    /// <param name="world">The world of the execution.</param>
+    /// <param name="version">The version.</param>
+    /// <param name="isUnprivileged">Whether a client logs in as another user than root.</param>
+    public static WeakEtcd Imitate(SimWorld world, EtcdVersion version, Func<string, bool> isUnprivileged)
+    {
+        var watches = version == EtcdVersion.Etcd34
+            ? (Weakness.Watches & ~Weakness.DroppedProgress) | Weakness.EarlyProgress
+            : Weakness.Watches;
+        return new(world, world.Network, watches | Weakness.NoHistory)
+        {
+            // etcd derives the ID from its flags, so a restore with the same flags keeps it.
+            ClusterId = 0xE7CD,
+            OldVersion = version == EtcdVersion.Etcd35 ? "3.5.22" : null,
+            DeniesStatusTo = version == EtcdVersion.Etcd36 ? isUnprivileged : null,
+        };
+    }
+
     /// <summary>Whether this execution has any of some behaviors.</summary>
     public bool Has(Weakness weaknesses) => (Weaknesses & weaknesses) != 0;
 
@@ -79,7 +109,11 @@ internal sealed class WeakEtcd
             return;
         }
 
-        (response.Descriptor.FindFieldByName("header")?.Accessor.GetValue(response) as ResponseHeader)?.Epoch = 0;
+        if (response.Descriptor.FindFieldByName("header")?.Accessor.GetValue(response) is ResponseHeader header)
+        {
+            (header.Epoch, header.ClusterId) = (0, ClusterId ?? header.ClusterId);
+        }
+
         (response as RangeResponse)?.ClearContainsSeen();
         (response as RangeResponse)?.OldestRevision = 0;
         foreach (var result in (response as TxnResponse)?.Responses ?? [])

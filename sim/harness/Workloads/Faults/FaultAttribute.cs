@@ -16,7 +16,7 @@ internal enum FaultScope
 
     /// <summary>
     /// Clusters whose test allows recovery procedures, such as a restart with other flags or data.
-    /// <see cref="FeatureDraws"/> generates these faults.
+    /// <see cref="FeatureDraws"/> and the generators of the properties add these faults.
     /// </summary>
     Recovery,
 

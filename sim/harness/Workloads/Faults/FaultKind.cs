@@ -154,6 +154,10 @@ internal enum FaultKind
     [Fault(FaultScope.Recovery, FaultImpact.Outage)]
     LowMemory,
 
+    /// <summary>While no response reaches a client, an operator replaces all members from a new backup.</summary>
+    [Fault(FaultScope.Recovery, FaultImpact.Outage)]
+    Restore,
+
     /// <summary>The task that has reached a point stalls, while its process goes on.</summary>
     [Fault(FaultScope.InjectionPoint, FaultImpact.Delay)]
     Stall,
