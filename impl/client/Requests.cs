@@ -139,17 +139,17 @@ internal sealed class Requests(
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         await FollowWatchesAsync(request, retriesForever: false, cancellationToken);
         Endpoint[] tried = [];
-        for (var (attempt, logins) = (1, 1); ; attempt = NextAttempt(attempt))
+        var (attempt, logins) = (1, 1);
+        while (true)
         {
             var endpoint = endpoints.Take();
             try
             {
                 return await SendOnceAsync(endpoint, request, send, either.Token);
             }
-            catch (RpcException e) when (
-                headers.HasExpired(e) && attempt < Math.Max(2, options.AttemptsMax) && logins < CallHeaders.MaxLogins)
+            catch (RpcException e) when (headers.HasExpired(e) && logins < CallHeaders.MaxLogins)
             {
-                // The server has done nothing, so even a client without retries logs in again.
+                // The server has done nothing and is available, so this doesn't count as an attempt.
                 logins++;
                 continue;
             }
@@ -176,6 +176,7 @@ internal sealed class Requests(
             }
 
             await PauseAsync(attempt, tried, either.Token, cancellationToken);
+            attempt = NextAttempt(attempt);
         }
     }
 

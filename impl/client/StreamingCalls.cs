@@ -6,8 +6,7 @@ using Vigil.Seams;
 namespace Vigil.Client;
 
 /// <summary>Makes calls whose response is a stream that can't be resumed, such as a snapshot. Thread-safe.</summary>
-internal sealed class StreamingCalls(
-    IEndpoints endpoints, CallHeaders headers, int maxAttempts, WatchStarts watchStarts)
+internal sealed class StreamingCalls(IEndpoints endpoints, CallHeaders headers, WatchStarts watchStarts)
 {
     /// <summary>Returns the responses of the server in use. Calls again only if the login has expired.</summary>
     public CallerStream<T> StreamAsync<T>(
@@ -30,7 +29,7 @@ internal sealed class StreamingCalls(
             await watchStarts.ResolveAsync(retriesForever: false, cancellationToken);
         }
 
-        for (var attempt = 1; ; attempt++)
+        for (var logins = 1; ; logins++)
         {
             var metadata = await SwitchOnFailureAsync(endpoint, headers.GetAsync(endpoint, cancellationToken));
             using var call = begin(endpoint, new CallOptions(metadata, cancellationToken: cancellationToken));
@@ -39,7 +38,7 @@ internal sealed class StreamingCalls(
             {
                 hasNext = await SwitchOnFailureAsync(endpoint, HasNextAsync(call, cancellationToken));
             }
-            catch (RpcException e) when (headers.HasExpired(e) && attempt < maxAttempts)
+            catch (RpcException e) when (headers.HasExpired(e) && logins < CallHeaders.MaxLogins)
             {
                 continue;
             }

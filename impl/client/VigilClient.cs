@@ -148,8 +148,7 @@ public sealed partial class VigilClient : IAsyncDisposable, IDisposable
         _snapshots = CreatePages(watchStarts: null);
         Pages = CreatePages(WatchStarts);
         _requests = new Requests(_endpoints, options, _headers, time, _backoff, WatchStarts, _leaseHistories);
-        _streams = new StreamingCalls(
-            _endpoints, _headers, Math.Min(options.AttemptsMax, CallHeaders.MaxLogins), WatchStarts);
+        _streams = new StreamingCalls(_endpoints, _headers, WatchStarts);
         _leases = new LeaseKeeper(_endpoints, options, _headers, time, _backoff);
         RetryForever = new RetryForever(_requests);
         _reserveRequests = new Requests(_endpoints, options, _headers, time, _backoff, WatchStarts, _leaseHistories)

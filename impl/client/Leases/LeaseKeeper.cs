@@ -33,7 +33,8 @@ internal sealed class LeaseKeeper(
         Enter();
         try
         {
-            for (var attempt = 1; ; attempt++)
+            var attempt = 1;
+            while (true)
             {
                 var stream = Current();
                 var answers = stream.Answers;
@@ -41,9 +42,9 @@ internal sealed class LeaseKeeper(
                 {
                     return await stream.RenewAsync(leaseId, either.Token);
                 }
-                catch (RpcException e) when (
-                    headers.HasExpired(e) && attempt < options.AttemptsMax && logins++ < CallHeaders.MaxLogins)
+                catch (RpcException e) when (headers.HasExpired(e) && logins++ < CallHeaders.MaxLogins)
                 {
+                    // The server is available, so this doesn't count as an attempt.
                     continue;
                 }
                 catch (Exception e) when (Refusals.IsTransient(e, endpoints.Count) || either.IsCancellationRequested)
@@ -63,7 +64,7 @@ internal sealed class LeaseKeeper(
                     }
                 }
 
-                await PauseAsync(attempt, either.Token, cancellationToken);
+                await PauseAsync(attempt++, either.Token, cancellationToken);
             }
         }
         finally

@@ -104,7 +104,7 @@ internal sealed class ConsumerFeed(
         }
     }
 
-    public void RequestProgress() => _progress.Add(new ProgressRequest { NeedsOrder = options.NeedsExactProgress });
+    public void RequestProgress() => _progress.Add(new ProgressRequest());
 
     /// <summary>Each progress request gets a notification.</summary>
     private int CountDeliveries(WatchResponse response) =>
@@ -125,16 +125,16 @@ internal sealed class ConsumerFeed(
     {
         try
         {
-            var next = source.Next;
             if (!await responses.MoveNextAsync())
             {
                 return false;
             }
 
-            if (options.NeedsExactProgress && responses.Current.MayOvertakeEvents && source.Next > next)
+            if (options.NeedsExactProgress
+                && responses.Current is { MayOvertakeEvents: true } early && early.Header.Revision >= source.Next)
             {
                 // The snapshot is at least as new, so it answers the same requests.
-                _progress.Answer(responses.Current);
+                _progress.Answer(early);
                 options.Health?.Interrupted(cause: null);
                 return false;
             }

@@ -9,9 +9,6 @@ internal sealed class ProgressRequest
 {
     private long _revision = long.MaxValue;
 
-    /// <summary>Whether the consumer must know if the response can overtake events, even at an extra call.</summary>
-    public bool NeedsOrder { get; init; }
-
     /// <summary>The lowest revision that the consumer can use, if it starts later than its shared watch.</summary>
     public long MinRevision
     {

@@ -15,9 +15,20 @@ internal sealed record SeenKey(ByteString Key, long Revision, uint Digest)
     /// <summary>The digest of a key that doesn't exist.</summary>
     private const uint Deleted = 0;
 
-    public static SeenKey Of(Event change) => change.Type == Event.Types.EventType.Delete
-        ? new(change.Kv.Key, change.Kv.ModRevision, Deleted)
-        : Of(change.Kv, change.Kv.ModRevision);
+    /// <summary>The key of the last event; null if it was created and deleted at that revision.</summary>
+    /// <remarks>Nested transactions can do both. No read shows such a key.</remarks>
+    public static SeenKey? OfLast(IReadOnlyList<Event> events)
+    {
+        var last = events[^1].Kv;
+        if (events[^1].Type == Event.Types.EventType.Put)
+        {
+            return Of(last, last.ModRevision);
+        }
+
+        return events.Any(change => change.Kv.CreateRevision == last.ModRevision && change.Kv.Key == last.Key)
+            ? null
+            : new(last.Key, last.ModRevision, Deleted);
+    }
 
     public static SeenKey Of(KeyValue pair, long revision) => new(pair.Key, revision, DigestOf(pair));
 

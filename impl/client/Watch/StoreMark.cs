@@ -44,11 +44,11 @@ internal readonly record struct StoreMark(
     {
         if (response.Events is not [.., var last])
         {
-            return AfterQuiet(next, response.Header.Revision, response.Header);
+            return response.MayOvertakeEvents ? this : AfterQuiet(next, response.Header.Revision, response.Header);
         }
 
         var mark = At(last.Kv.ModRevision, response.Header);
-        return mark.Epoch == 0 ? mark with { Key = SeenKey.Of(last), QuietFrom = 0 } : mark;
+        return mark.Epoch == 0 ? mark with { Key = SeenKey.OfLast(response.Events) ?? Key, QuietFrom = 0 } : mark;
     }
 
     /// <summary>The mark of a watch that has had no event in a range of revisions, inclusive.</summary>
@@ -182,6 +182,7 @@ internal readonly record struct StoreMark(
     private StoreResetException OtherCluster(ResponseHeader header) =>
         new(header, $"its cluster ID changed from {ClusterId:x} to {header.ClusterId:x}");
 
+    /// <remarks>Every history begins with the empty store of revision 1, which has no epoch yet.</remarks>
     private bool IsOtherCluster(ResponseHeader header) =>
-        ClusterId != 0 && header.ClusterId != 0 && header.ClusterId != ClusterId;
+        Revision != 1 && ClusterId != 0 && header.ClusterId != 0 && header.ClusterId != ClusterId;
 }

@@ -181,7 +181,7 @@ internal sealed class StreamProgress(MultiplexedStream stream, WatchStreamPool s
                 present = await ReadRevisionAsync(watch: null, isLinearizable, closed);
             }
 
-            if (present.Epoch == 0 && requests.Exists(static one => one.Request.NeedsOrder))
+            if (present.Epoch == 0)
             {
                 await LearnOrderAsync(closed);
             }

@@ -6,9 +6,9 @@ namespace Vigil.Client;
 /// <remarks>
 /// For example, a watch from 0 is created at revision 9, so it continues from 10. After events of revision 12 it
 /// continues from 13, and after progress at 20 from 21. If a new stream from 21 sends revision 20 again, the event is
-/// dropped. If the stream that reported progress at 20 does, the event is delivered: before 3.4.25 and 3.5.8, etcd
-/// may send requested progress ahead of events (#15220). Source: etcd <c>client/v3/watch.go</c>,
-/// <c>serveSubstream</c>.
+/// dropped. Progress that may have overtaken events moves nothing: before 3.4.25 and 3.5.8, etcd can send such
+/// progress on request (#15220). If a stream still sends events below its own progress, they are delivered. Source:
+/// etcd <c>client/v3/watch.go</c>, <c>serveSubstream</c>.
 /// </remarks>
 internal sealed class WatchCursor(long startRevision)
 {
@@ -46,7 +46,7 @@ internal sealed class WatchCursor(long startRevision)
         if (response.IsProgressNotify)
         {
             var isNews = response.Header.Revision + 1 >= Next;
-            Next = isNews ? response.Header.Revision + 1 : Next;
+            Next = isNews && !response.MayOvertakeEvents ? response.Header.Revision + 1 : Next;
             if (!isNews)
             {
                 observer?.DisbelievedProgress(response.Header.Revision);

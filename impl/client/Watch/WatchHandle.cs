@@ -25,7 +25,8 @@ public sealed class WatchHandle : IAsyncEnumerable<WatchResponse>
     /// The notification arrives after all events up to its revision. That revision includes every write that completed
     /// before the call, unless <see cref="ClientWatchOptions.RequireLeader"/> is <see langword="false"/>. No
     /// notification arrives while the watch waits for a start revision in the future. You can call this method at any
-    /// time, including concurrently with the enumeration.
+    /// time, including concurrently with the enumeration. etcd before 3.4.25 and 3.5.8 can send the notification ahead
+    /// of events. There, resume from the response's position, which doesn't advance, and not from its revision.
     /// </remarks>
     public Task RequestProgressAsync()
     {

@@ -187,7 +187,10 @@ internal sealed class MergedWatcher(
     private (SharedWatch Watch, Subscription Subscription)? TakeJoined() =>
         _shared is { } shared && _subscription is { } subscription ? (shared, subscription) : null;
 
-    private static long After(WatchResponse response) => response.Events.Count > 0
-        ? response.Events[^1].Kv.ModRevision + 1
-        : response.Header.Revision + 1;
+    private long After(WatchResponse response) => response switch
+    {
+        { Events: [.., var last] } => last.Kv.ModRevision + 1,
+        { MayOvertakeEvents: true } => Next,
+        _ => response.Header.Revision + 1,
+    };
 }

@@ -87,7 +87,11 @@ internal sealed class Subscription(ClientWatchOptions wanted, long from, VigilCl
             return false;
         }
 
-        (Next, Header) = (response.Header.Revision + 1, response.Header);
+        if (!response.MayOvertakeEvents)
+        {
+            (Next, Header) = (response.Header.Revision + 1, response.Header);
+        }
+
         Requests.RemoveAll(request => request.IsAnsweredBy(response.Header.Revision));
         return _buffer.TryAdd(new WatchResponse
         {

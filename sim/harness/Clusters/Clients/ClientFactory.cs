@@ -57,7 +57,7 @@ internal sealed class ClientFactory(
             Pacing = pacing,
             User = user,
             OverlappingSteps = world.OverlappingSteps,
-            MayGetEarlyProgress = world.Etcd == EtcdVersion.Etcd34,
+            Etcd = world.Etcd,
             RequiresLeader = world.RequiresLeader,
             FragmentBytes = world.ToServerLimits().FragmentBytes,
         };

@@ -51,8 +51,8 @@ internal sealed class SimClient(
     /// <summary>The name with which it logs in; null without authentication.</summary>
     public string? User { get; init; }
 
-    /// <inheritdoc cref="WatchConsumer.MayGetEarlyProgress"/>
-    public bool MayGetEarlyProgress { get; init; }
+    /// <inheritdoc cref="WatchConsumer.Etcd"/>
+    public EtcdVersion Etcd { get; init; }
 
     /// <summary>The maximum size in bytes of a fragment of a watch response; null if it is unknown.</summary>
     public int? FragmentBytes { get; init; }
@@ -320,7 +320,7 @@ internal sealed class SimClient(
             Clock = clock,
             Pacing = Pacing,
             RequiresLeader = RequiresLeader,
-            MayGetEarlyProgress = MayGetEarlyProgress,
+            Etcd = Etcd,
         };
         var id = consumer.Id;
         History.Note($"client {Number}", () => OptionsOf(id, step));

@@ -65,11 +65,8 @@ internal sealed class WatchConsumer(
     /// <summary>See <see cref="ClientWatchOptions.RequireLeader"/>.</summary>
     public bool RequiresLeader { get; init; }
 
-    /// <summary>
-    /// Whether the server's response to a progress request can overtake events. Such a response then promises nothing,
-    /// and the watch must still deliver every event.
-    /// </summary>
-    public bool MayGetEarlyProgress { get; init; }
+    /// <summary>The version of etcd that the servers imitate.</summary>
+    public EtcdVersion Etcd { get; init; }
 
     /// <summary>The highest revision of a delivered event; 0 for none.</summary>
     public long Seen { get; private set; }
@@ -100,6 +97,10 @@ internal sealed class WatchConsumer(
             {
                 fail(Law.StateRebuilt, $"{_record} should have started with a snapshot: {compacted.Message}");
             }
+        }
+        catch (StoreResetException) when (MayMistakeForReset())
+        {
+            history.Closed(_record);
         }
         catch (WatchCanceledException canceled)
         {
@@ -333,7 +334,16 @@ internal sealed class WatchConsumer(
         }
     }
 
-    private bool MayBeEarly(WatchResponse response) => MayGetEarlyProgress && response.WatchId == -1;
+    /// <summary>
+    /// If nested transactions put and delete a key at one revision, a filter hides one of the events. Without epochs,
+    /// the client can't tell the other event from one that a reset has lost.
+    /// </summary>
+    private bool MayMistakeForReset() => Etcd != EtcdVersion.None && (step.NoPut || step.NoDelete)
+        && history.Finish(null, converged: false).Operations.Any(static call =>
+            call.Request is Model.TxnRequest txn && txn.Success.Concat(txn.Failure).Any(op => op is Model.TxnRequest));
+
+    /// <summary>Such progress promises nothing, and the watch must still deliver every event.</summary>
+    private bool MayBeEarly(WatchResponse response) => Etcd == EtcdVersion.Etcd34 && response.WatchId == -1;
 
     private long NextAfter(WatchResponse response) => response.Created || MayBeEarly(response) ? 0
         : response.Events.Count > 0 ? response.Events[^1].Kv.ModRevision + 1

@@ -31,10 +31,12 @@ public sealed class FailingDiskTests : IDisposable
             var (exitCode, _, errors) = member.End();
             Assert.Equal(6, exitCode);
             cause = cause.Replace("*", $"{DataDir}/0000000000000001", StringComparison.Ordinal);
+
+            // On a busy machine, a warning about a slow sync can come first.
             Assert.Equal(
                 $"Error: the disk of --data-dir {DataDir}{cause}. Nothing that was acknowledged is lost: {remedy}, and"
-                + " start again\n",
-                errors);
+                + " start again",
+                Assert.Single(errors.TrimEnd().Split('\n'), static line => !IsOfWarning(line)));
         }
 
         File.Delete(Path.Combine(_folder.FullName, "file"));
@@ -61,6 +63,9 @@ public sealed class FailingDiskTests : IDisposable
             StringComparison.Ordinal);
         Assert.False(File.Exists(file));
     }
+
+    private static bool IsOfWarning(string line) =>
+        line is [' ', ..] || line.StartsWith("warn:", StringComparison.Ordinal);
 
     private static void Fail(int error, string folder) =>
         File.WriteAllText(Path.Combine(folder, "file"), $"{error}");
