@@ -12,6 +12,10 @@ internal static class Crossings
 
     private static readonly Gen<bool> Coin = Gen.Elements(false, true);
 
+    private static readonly Gen<EtcdVersion> Server = Gen.Frequency(
+        (1, Gen.Constant(EtcdVersion.None)),
+        (2, Gen.Elements(EtcdVersion.Etcd34, EtcdVersion.Etcd35, EtcdVersion.Etcd36)));
+
     /// <summary>A watch of all keys, with or without a snapshot, a saved position and progress.</summary>
     private static readonly Gen<WatchStep> Watch =
         from back in Gen.Elements(0, 0, 1, 2)
@@ -69,7 +73,7 @@ internal static class Crossings
         var inMemory = plain.Select(SingleServer.InMemory);
         var onDisk = plain.SelectMany(SingleServer.OnDisk).SelectMany(test => WithRecoveries(test, firstWaitMs: 0));
         var onThree = plain.OnThreeMembers().SelectMany(test => WithRecoveries(test, firstWaitMs: 3_000));
-        return Gen.Frequency((3, inMemory), (4, onDisk), (2, onThree)).SelectMany(WithSettings);
+        return Gen.Frequency((5, inMemory), (7, onDisk), (4, onThree)).SelectMany(WithSettings);
     }
 
     /// <summary>The consumer becomes the first client, and loses its connection while it writes.</summary>
@@ -101,7 +105,8 @@ internal static class Crossings
         from tokenTtlMs in Gen.Elements(0, 0, 0, 2_000, 300_000)
         from overlapping in Gen.Elements(0, 0, 1, 2)
         from merges in Coin
-        from etcd in Gen.Elements([EtcdVersion.None, .. Enum.GetValues<EtcdVersion>()])
+        from etcd in Server
+        from skipsIdleTime in Gen.Elements(true, true, true, false)
         let plain = etcd == EtcdVersion.None ? test.Workload : WithoutRawStreams(test.Workload)
         let world = plain.World with
         {
@@ -109,6 +114,7 @@ internal static class Crossings
             OverlappingSteps = overlapping,
             Merges = merges,
             Etcd = etcd,
+            SkipsIdleTime = skipsIdleTime,
         }
         select new Case(plain with { World = world });
 

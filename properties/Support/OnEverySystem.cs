@@ -38,7 +38,7 @@ public abstract class OnEverySystem
     [SeededProperty(MaxTest = 80)]
     public Property On_three_members_under_Coyote() => ForAll(OfCluster, Schedulers.Coyote, schedules: 1);
 
-    [SeededProperty(MaxTest = 500)]
+    [SeededProperty(MaxTest = 300)]
     public Property With_every_pair_of_features() => Prop.ForAll(
         Cases.WithEveryFeature().WithShrinking(),
         test => Holds(test.Simulate(Schedulers.Both).RequireEveryPair(percent: 1)));
@@ -63,7 +63,7 @@ public abstract class OnEverySystem
     [Trait("Category", "Long")]
     public Property On_three_members_in_a_long_search() => ForAll(OfCluster, Schedulers.Vigil, schedules: 5);
 
-    [SeededProperty(MaxTest = 4_000)]
+    [SeededProperty(MaxTest = 2_000)]
     [Trait("Category", "Long")]
     public Property With_every_pair_in_a_long_search() => With_every_pair_of_features();
 

@@ -23,6 +23,9 @@ namespace Vigil.Client;
 internal readonly record struct StoreMark(
     ulong ClusterId, long Revision, long Epoch = 0, SeenKey? Key = null, long QuietFrom = 0)
 {
+    /// <summary>Whether it proves only the empty store of revision 1, with which every history begins.</summary>
+    private bool PrecedesWrites => Revision == 1 || (Revision == 0 && Epoch != 0);
+
     /// <summary>What the response to a unary request proves.</summary>
     public static StoreMark Of(ResponseHeader header) => new(header.ClusterId, header.Revision, header.Epoch);
 
@@ -182,7 +185,6 @@ internal readonly record struct StoreMark(
     private StoreResetException OtherCluster(ResponseHeader header) =>
         new(header, $"its cluster ID changed from {ClusterId:x} to {header.ClusterId:x}");
 
-    /// <remarks>Every history begins with the empty store of revision 1, which has no epoch yet.</remarks>
     private bool IsOtherCluster(ResponseHeader header) =>
-        Revision != 1 && ClusterId != 0 && header.ClusterId != 0 && header.ClusterId != ClusterId;
+        !PrecedesWrites && ClusterId != 0 && header.ClusterId != 0 && header.ClusterId != ClusterId;
 }

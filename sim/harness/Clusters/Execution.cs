@@ -37,6 +37,12 @@ internal sealed class Execution : ConformanceCheck
             _network.Tap = new Wiretap(_network, SimCluster.PeerMethods);
         }
 
+        if (workload.World.Etcd != EtcdVersion.None)
+        {
+            _etcd = WeakEtcd.Imitate(world, workload.World.Etcd, name =>
+                Clients.Exists(client => client.Process.Name == name && client.User is not (null or SimUsers.Root)));
+        }
+
         _driver = world.Test;
         _driver.OnFailure = Failed;
         _servers = SimCluster.Start(_scheduler, _network, ClusterPlan.Of(workload.World, mutants, Failed, Fail) with
@@ -51,12 +57,6 @@ internal sealed class Execution : ConformanceCheck
         for (var i = 0; i < workload.Clients.Count; i++)
         {
             Clients.Add(NewClient(i, workload.Clients[i]));
-        }
-
-        if (workload.World.Etcd != EtcdVersion.None)
-        {
-            _etcd = WeakEtcd.Imitate(world, workload.World.Etcd, name =>
-                Clients.Exists(client => client.Process.Name == name && client.User is not (null or SimUsers.Root)));
         }
 
         if (trace is not null)
@@ -320,8 +320,8 @@ internal sealed class Execution : ConformanceCheck
         }
 
         // Otherwise, the first election overlaps the scripts.
-        bool IsReady() =>
-            !(IsStandalone || Workload.World.HasUsers) || _servers.Names.All(name => _network.ServerOf(name) is not null);
+        bool IsReady() => !(IsStandalone || Workload.World.HasUsers)
+            || _servers.Names.All(name => _network.ServerOf(name) is not null);
     }
 
     /// <summary>

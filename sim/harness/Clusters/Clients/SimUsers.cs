@@ -14,6 +14,10 @@ internal static class SimUsers
     public const string Root = "root";
 
     private const string Writer = "writer";
+    private const int MaxAttempts = 5;
+
+    private static readonly EtcdError[] AlreadyDone =
+        [EtcdErrors.UserAlreadyExist, EtcdErrors.RoleAlreadyExist, EtcdErrors.UserEmpty];
 
     /// <summary>Returns the user who runs a script. Only root may compact, or act as an operator.</summary>
     public static string UserOf(ClientScript script) =>
@@ -22,21 +26,21 @@ internal static class SimUsers
     /// <summary>Returns the user as whom operators log in; null without authentication.</summary>
     public static string? OperatorOf(SimCluster servers) => servers.Plan.World.HasUsers ? Root : null;
 
-    /// <summary>Adds both users through a server that has a leader, and enables authentication.</summary>
+    /// <summary>Adds both users, and enables authentication.</summary>
     public static async Task EnableAsync(CallInvoker server)
     {
         var auth = new Auth.AuthClient(server);
         foreach (var name in (string[])[Root, Writer])
         {
-            await auth.UserAddAsync(new AuthUserAddRequest { Name = name, Password = Password });
-            await auth.RoleAddAsync(new AuthRoleAddRequest { Name = name });
-            await auth.UserGrantRoleAsync(new AuthUserGrantRoleRequest { User = name, Role = name });
+            await ChangeAsync(() => auth.UserAddAsync(new() { Name = name, Password = Password }));
+            await ChangeAsync(() => auth.RoleAddAsync(new() { Name = name }));
+            await ChangeAsync(() => auth.UserGrantRoleAsync(new() { User = name, Role = name }));
         }
 
         var all = ByteString.CopyFrom(0);
         var permission = new Permission { PermType = Permission.Types.Type.Readwrite, Key = all, RangeEnd = all };
-        await auth.RoleGrantPermissionAsync(new AuthRoleGrantPermissionRequest { Name = Writer, Perm = permission });
-        await auth.AuthEnableAsync(new AuthEnableRequest());
+        await ChangeAsync(() => auth.RoleGrantPermissionAsync(new() { Name = Writer, Perm = permission }));
+        await ChangeAsync(() => auth.AuthEnableAsync(new()));
     }
 
     /// <summary>Returns the options for a call that bypasses the client library.</summary>
@@ -55,5 +59,27 @@ internal static class SimUsers
         using var login = new Auth.AuthClient(server)
             .AuthenticateAsync(new AuthenticateRequest { Name = user, Password = Password }, options);
         return options.WithHeaders([new("token", (await login.ResponseAsync).Token)]);
+    }
+
+    /// <summary>Repeats a change that an election has interrupted. A repetition can find the change done.</summary>
+    private static async Task ChangeAsync<T>(Func<AsyncUnaryCall<T>> send)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                using var call = send();
+                await call.ResponseAsync;
+                return;
+            }
+            catch (RpcException e) when (attempt > 1 && Array.Exists(AlreadyDone, error => error.Is(e)))
+            {
+                return;
+            }
+            catch (RpcException e) when (e.StatusCode == StatusCode.Unavailable && attempt < MaxAttempts)
+            {
+                // The server has waited for its timeout, so no pause is needed.
+            }
+        }
     }
 }

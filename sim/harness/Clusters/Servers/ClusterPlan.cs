@@ -132,10 +132,11 @@ internal sealed record ClusterPlan(
     }
 
     /// <summary>The seams of a server's process.</summary>
-    public MemberSeams SeamsOf(SimProcess process) =>
+    public MemberSeams SeamsOf(SimProcess process, SimNetwork network) =>
         new(process.Clock, LeaseIds?.Of(process) ?? process, process, OnFailure)
         {
-            EncodesResponses = !World.UsesGateway,
+            // As in a host, an interceptor needs responses that contain their pairs.
+            EncodesResponses = !World.UsesGateway && network.Intercept is null,
         };
 
     /// <summary>Returns the usual configuration for some options.</summary>

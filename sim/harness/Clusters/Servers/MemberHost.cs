@@ -337,11 +337,8 @@ internal sealed class MemberHost : ServerHost
             heap);
         heap?.Account = memory;
         var options = _plan.NodeOf(Name);
-        var seams = _plan.SeamsOf(process);
         var assembly = new MemberAssembly(
-
-            // As in a host, an interceptor needs responses with all their pairs.
-            seams with { Memory = memory, EncodesResponses = seams.EncodesResponses && _network.Intercept is null },
+            _plan.SeamsOf(process, _network) with { Memory = memory },
             Identity,
             new WatchableStore(_plan.Memory?.Limit(_plan.Store) ?? _plan.Store),
             _plan.Limits,

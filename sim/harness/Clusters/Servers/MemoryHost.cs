@@ -73,7 +73,7 @@ internal sealed class MemoryHost : ServerHost
         var server = new SimServer(Process) { OnFailure = _plan.OnFailure };
         var users = Assembly?.Member.Auth.Keep();
         Assembly = new MemberAssembly(
-            _plan.SeamsOf(Process),
+            _plan.SeamsOf(Process, _network),
             Identity,
             Store,
             _plan.Limits,
