@@ -30,7 +30,7 @@ public sealed record VigilClientOptions
     /// </summary>
     /// <remarks>
     /// With the default, a retry delay is at most a twentieth of the timeout, so a request outlasts the restart of a
-    /// server. If the token has expired, the client logs in again and repeats the request at least once.
+    /// server. If the token has expired, the client logs in again and repeats the request without using an attempt.
     /// </remarks>
     public int AttemptsMax { get; init; } = int.MaxValue;
 
