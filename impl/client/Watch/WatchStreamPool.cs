@@ -73,7 +73,7 @@ internal sealed class WatchStreamPool(
     /// <remarks>
     /// Having a leader is not enough: a member whose own messages are lost still receives heartbeats, but no changes.
     /// </remarks>
-    /// <returns>Null after a rejection, such as for an expired token or an overload.</returns>
+    /// <returns>Null after a rejection, such as for a missing permission or an overload.</returns>
     /// <exception cref="RpcException">The member is unavailable, or did not respond in time.</exception>
     public async Task<ResponseHeader?> ProbeAsync(
         Endpoint endpoint, ByteString key, bool isLinearizable, CancellationToken cancellationToken)
@@ -137,22 +137,29 @@ internal sealed class WatchStreamPool(
     public Task PauseAsync(int failures, CancellationToken cancellationToken) =>
         backoff.WaitAsync(failures, cancellationToken);
 
-    /// <summary>Makes one attempt on one member.</summary>
+    /// <summary>Makes one attempt on one member. An expired token doesn't use up the attempt.</summary>
     private async Task<T> CallAsync<T>(
         Endpoint endpoint, Func<CallOptions, AsyncUnaryCall<T>> send, CancellationToken cancellationToken)
     {
         using var timeout = LongTimers.CancelAfter(options.RequestTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        try
+        for (var logins = 1; ; logins++)
         {
-            var metadata = await headers.GetAsync(endpoint, either.Token);
-            using var call = send(new CallOptions(metadata, cancellationToken: either.Token));
-            return await call.ResponseAsync;
-        }
-        catch (Exception e) when (either.IsCancellationRequested)
-        {
-            Requests.ThrowIfCanceled(e, cancellationToken);
-            throw Requests.TimedOut(e);
+            try
+            {
+                var metadata = await headers.GetAsync(endpoint, either.Token);
+                using var call = send(new CallOptions(metadata, cancellationToken: either.Token));
+                return await call.ResponseAsync;
+            }
+            catch (RpcException e) when (headers.HasExpired(e) && logins < CallHeaders.MaxLogins)
+            {
+                // A token can expire between any two checks. Skipping the check would leave a stream unchecked forever.
+            }
+            catch (Exception e) when (either.IsCancellationRequested)
+            {
+                Requests.ThrowIfCanceled(e, cancellationToken);
+                throw Requests.TimedOut(e);
+            }
         }
     }
 }

@@ -36,6 +36,7 @@ internal sealed class InterferenceTest
         ("DisposalInOutage", LifetimeInterference.DisposeInOutageAsync),
         ("PausedHolder", LifetimeInterference.PauseHolderAsync),
         ("DisposedClient", LifetimeInterference.DisposeClientAsync),
+        ("ExpiredTokens", TokenInterference.ExpireAsync),
     ];
 
     private InterferenceTest(SimWorld world)
@@ -83,8 +84,12 @@ internal sealed class InterferenceTest
     }
 
     /// <summary>Creates a client like <see cref="Client"/>, with another connection.</summary>
-    public VigilClient Connect() =>
-        new([World.Network.Connect(Process, Server.Name).Intercept(Hook)], new(), Process.Clock, Process, Process);
+    public VigilClient Connect(VigilClientOptions? options = null) => new(
+        [World.Network.Connect(Process, Server.Name).Intercept(Hook)],
+        options ?? new(),
+        Process.Clock,
+        Process,
+        Process);
 
     /// <summary>Requires that an operation throws an exception of a type.</summary>
     public async Task RequireAsync<TException>(string operation, Task running)
