@@ -11,9 +11,12 @@ public sealed class CrossedFindingTests
     private static readonly WorldOptions OnDisk = new() { Members = 1, IsStandalone = true };
 
     [Fact]
-    public void Early_progress_moves_no_saved_position() => Check("ResumeAfterEarlyProgress", crashAfter => new(
-        new WorldOptions { Etcd = EtcdVersion.Etcd34 },
-        [new([Put, Put, new WatchStep(0, 1, 0) { Exact = 1, AsksEvery = 1, CrashAfter = 1 + (crashAfter % 4) }])],
+    public void Early_progress_leaves_no_gap() => Check("ResumeAfterEarlyProgress", _ => new(
+        new WorldOptions { Merges = true, ThinksMs = 250, Etcd = EtcdVersion.Etcd34 },
+        [
+            new([new WatchStep(0, 1, 0), new WatchStep(0, 1, 0) { SnapshotFirst = true, AsksEvery = 2 }, Put]),
+            new([new CompactStep(0), Put]),
+        ],
         []));
 
     [Fact]

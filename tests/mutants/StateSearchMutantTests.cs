@@ -47,8 +47,8 @@ public sealed class StateSearchMutantTests
         ["watch-resync"] = ["ProgressAfterSnapshot", "ResyncFromNow", "SnapshotLimited"],
     };
 
-    /// <summary>These bugs need more events than any scope has. The large cases of the properties find them.</summary>
-    private static readonly string[] BeyondTheBounds = ["GrowWrappedRing"];
+    /// <summary>These bugs need more events than any scope has, or etcd 3.4.23. The properties find them.</summary>
+    private static readonly string[] BeyondTheBounds = ["GrowWrappedRing", "ResumeAfterEarlyProgress"];
 
     public static TheoryData<string> Bugs => [.. BugsByScope.Values.SelectMany(static bugs => bugs)];
 

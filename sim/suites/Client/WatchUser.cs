@@ -194,7 +194,10 @@ internal sealed class WatchUser(
                 _isResting = false;
             }
 
-            cursor.Done(checker.Watch);
+            if (!response.MayOvertakeEvents)
+            {
+                cursor.Done(checker.Watch);
+            }
         }
 
         fail("a watch ended as if all events had been delivered");
@@ -214,7 +217,7 @@ internal sealed class WatchUser(
         }
 
         Verify(checker => checker.Check(response.ToModel().From(EventSource.Writes)));
-        Position = response.IsProgressNotify ? response.Header.Revision + 1
+        Position = response is { IsProgressNotify: true, MayOvertakeEvents: false } ? response.Header.Revision + 1
             : response.Events is [.., var last] ? last.Kv.ModRevision + 1
             : Position;
     }

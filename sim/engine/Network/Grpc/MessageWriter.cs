@@ -23,6 +23,7 @@ internal abstract class MessageWriter<T>(Pipe pipe) : IAsyncStreamWriter<T>
         {
             ThrowIfCanceled(cancellationToken);
             var frame = await EncodeAsync(message);
+            ThrowIfCanceled(cancellationToken);
             if (WriteOptions?.Flags.HasFlag(WriteFlags.BufferHint) == true)
             {
                 pipe.Buffer(frame);
