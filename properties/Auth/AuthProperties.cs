@@ -35,6 +35,9 @@ public sealed class AuthProperties
     [Trait("Category", "Long")]
     public void A_joining_member_serves_nothing_stale_in_a_long_search() => CheckJoins(executions: 1_000);
 
+    [Fact]
+    public void No_method_serves_a_caller_without_permission() => SuiteCatalog.Auth.Check(12, OutsiderTest.Scope);
+
     private static void CheckJoins(int executions)
     {
         var result = SuiteCatalog.Auth.Check(executions, JoinTest.Scope);

@@ -7,7 +7,7 @@ namespace Vigil.Properties.Support;
 /// <summary>Draws each dimension of <see cref="CrossedFeature"/> independently, so that all pairs occur.</summary>
 internal static class Crossings
 {
-    /// <summary>The clients act at multiples of this time, so a fault that waits for one overlaps their calls.</summary>
+    /// <summary>The clients act at multiples of this time, so a fault at such a time overlaps their calls.</summary>
     private const int ThinksMs = 250;
 
     private static readonly Gen<bool> Coin = Gen.Elements(false, true);
@@ -50,19 +50,12 @@ internal static class Crossings
             Recreates = 1,
         };
 
-    /// <summary>A lease gets a key, and is then revoked, renewed or left to expire.</summary>
-    private static readonly Gen<ScriptStep[]> LeaseLife =
-        from seconds in Gen.Elements(3, 10)
-        from key in Gen.Choose(0, Worlds.Usual.Keys - 1)
-        from end in Gen.Elements<ScriptStep>(new RevokeStep(1), new KeepAliveStep(1), new PauseStep(1))
-        select new ScriptStep[] { new GrantStep(seconds), new PutStep(key, PrevKv: false) { Lease = 1 }, end };
-
     /// <summary>The script of a client that watches, holds leases and writes. It needs no root.</summary>
     private static readonly Gen<ClientScript> Consumer =
         from first in Steps.Put
         from watches in Watch.Between(2, 3)
         from pipelines in Pipeline.Between(0, 1)
-        from lives in LeaseLife.Between(0, 2)
+        from lives in Steps.LeaseLife.Between(0, 2)
         from writes in Gen.Frequency((4, Steps.Put), (1, Steps.Delete), (1, Steps.Get)).Between(3, 5)
         select new ClientScript([first, .. watches, .. pipelines, .. lives.SelectMany(life => life), .. writes]);
 
@@ -72,7 +65,9 @@ internal static class Crossings
         var plain = cases.WithFeatures(ThreeMembers.MaxBurst).SelectMany(WithConsumer);
         var inMemory = plain.Select(SingleServer.InMemory);
         var onDisk = plain.SelectMany(SingleServer.OnDisk).SelectMany(test => WithRecoveries(test, firstWaitMs: 0));
-        var onThree = plain.OnThreeMembers().SelectMany(test => WithRecoveries(test, firstWaitMs: 3_000));
+        var onThree = plain.OnThreeMembers()
+            .SelectMany(test => WithRecoveries(test, firstWaitMs: 3_000))
+            .SelectMany(WithLaggingMember);
         return Gen.Frequency((5, inMemory), (7, onDisk), (4, onThree)).SelectMany(WithSettings);
     }
 
@@ -94,6 +89,19 @@ internal static class Crossings
         let delayed = faults.Select((one, i) => i == 0 ? one with { WaitsMs = one.WaitsMs + firstWaitMs } : one)
         select new Case(test.Workload with { Faults = [.. delayed, .. test.Workload.Faults] });
 
+    /// <summary>In some cases, a member has a slow disk, or falls behind before the next fault.</summary>
+    private static Gen<Case> WithLaggingMember(Case test) =>
+        from syncsMs in Gen.Elements(0, 0, 20).ListOf(3)
+        from kind in Gen.Elements(FaultKind.PeerPartition, FaultKind.FrozenDisk)
+        from lags in AtStepOfClients(kind, lastsMs: 4_000).Between(0, 1)
+        let plain = test.Workload
+        from place in Gen.Choose(1, plain.Faults.Count)
+        select new Case(plain with
+        {
+            World = plain.World with { MemberSyncsMs = [.. syncsMs] },
+            Faults = [.. plain.Faults.Take(place), .. lags, .. plain.Faults.Skip(place)],
+        });
+
     private static Gen<FaultStep> AtStepOfClients(FaultKind kind, int lastsMs) =>
         from steps in Gen.Choose(1, 6)
         from after in Gen.Choose(0, 30)
@@ -105,6 +113,7 @@ internal static class Crossings
         from tokenTtlMs in Gen.Elements(0, 0, 0, 2_000, 300_000)
         from overlapping in Gen.Elements(0, 0, 1, 2)
         from merges in Coin
+        from checkpoints in Coin
         from etcd in Server
         from skipsIdleTime in Gen.Elements(true, true, true, false)
         let plain = etcd == EtcdVersion.None ? test.Workload : WithoutRawStreams(test.Workload)
@@ -113,6 +122,7 @@ internal static class Crossings
             TokenTtlMs = tokenTtlMs,
             OverlappingSteps = overlapping,
             Merges = merges,
+            CheckpointsAllLeases = checkpoints,
             Etcd = etcd,
             SkipsIdleTime = skipsIdleTime,
         }

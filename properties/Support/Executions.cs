@@ -79,7 +79,7 @@ internal sealed class Executions(CaseRunner runner)
         return this;
     }
 
-    /// <summary>Fails the test unless a share of its executions exercise each of the <see cref="FeaturePairs"/>.</summary>
+    /// <summary>Requires that a share of the executions exercise each of the <see cref="FeaturePairs"/>.</summary>
     /// <remarks>It replaces the shares of <see cref="Require"/>, which describe the property's own cases.</remarks>
     public Executions RequireEveryPair(int percent)
     {

@@ -1,4 +1,5 @@
 using FsCheck;
+using FsCheck.Fluent;
 using Vigil.Sim.Harness;
 
 namespace Vigil.Properties.Support;
@@ -44,6 +45,23 @@ internal static class Steps
 
     /// <inheritdoc cref="ShortSteps.WatchEarlier"/>
     public static Gen<ScriptStep> WatchEarlier { get; } = Of(ShortSteps.WatchEarlier);
+
+    /// <summary>A lease gets a key, and is then revoked, renewed or inspected. It may expire in between.</summary>
+    public static Gen<ScriptStep[]> LeaseLife { get; } =
+        from seconds in Gen.Elements(3, 10)
+        from key in Gen.Choose(0, Worlds.Usual.Keys - 1)
+        from member in Gen.Choose(0, 2)
+        let look = new StatusStep(StatusKind.Lease, member) { Lease = 1 }
+        let use = Gen.Elements<ScriptStep>(new RevokeStep(1), new KeepAliveStep(1), new PauseStep(1), look)
+        from uses in use.Between(1, 3)
+        select (ScriptStep[])[new GrantStep(seconds), new PutStep(key, PrevKv: false) { Lease = 1 }, .. uses];
+
+    /// <summary>A key changes twice in one revision, and a watch of that key alone reads it from history.</summary>
+    public static Gen<ScriptStep[]> TwiceInOneRevision { get; } =
+        from key in Gen.Choose(0, Worlds.Usual.Keys - 1)
+        from back in Gen.Choose(1, 3)
+        let txn = new TxnStep(key, TxnCondition.None, [key], [key], Reads: false) { Nests = true }
+        select (ScriptStep[])[new PutStep(key, PrevKv: false), txn, new WatchStep(key, 1, back)];
 
     private static Gen<ScriptStep> Of(StepDraw step) => Combinators.Drawn(random =>
     {

@@ -55,7 +55,11 @@ internal static class SuiteCatalog
         GuidedShare = 3,
         Executions = 300,
         Cost = 4,
-        Variants = new Dictionary<string, Func<SimWorld, Task>> { [JoinTest.Scope] = JoinTest.RunAsync },
+        Variants = new Dictionary<string, Func<SimWorld, Task>>
+        {
+            [JoinTest.Scope] = JoinTest.RunAsync,
+            [OutsiderTest.Scope] = OutsiderTest.RunAsync,
+        },
     };
 
     /// <summary>The lock and election services, with callers that compete for one lock.</summary>

@@ -39,6 +39,32 @@ public sealed class WatchStartProperties
         Assert.Equal(Assert.Single(run.Acknowledged), Assert.Single(run.Delivered));
     }
 
+    [EtcdProperty(Members = 1, Faults = EtcdFaults.None, Executions = 40)]
+    public async Task A_watch_delivers_each_kind_of_later_write(SimEtcd etcd)
+    {
+        var (written, delivered) = (0L, 0L);
+        etcd.StartClient("app", async app =>
+        {
+            var (client, key) = (app.Client, KeySelector.Exactly("key"));
+            var lease = await client.GrantLeaseAsync(TimeSpan.FromHours(1), default);
+            await client.PutAsync(new PutRequest { Key = key.Key, Lease = lease.ID }, default);
+            var watch = client.WatchAsync(ClientWatchOptions.For(key), default);
+            var put = new TxnRequest { Success = { new RequestOp { RequestPut = new() { Key = key.Key } } } };
+            var header = etcd.World.Choose("write", 3) switch
+            {
+                0 => (await client.DeleteAsync(key, default)).Header,
+                1 => (await client.TxnAsync(put, default)).Header,
+                _ => (await client.RevokeLeaseAsync(lease.ID, default)).Header,
+            };
+            written = header.Revision;
+            delivered = (await watch.FirstAsync()).Events[0].Kv.ModRevision;
+        });
+        await etcd.RunAsync();
+
+        Assert.Equal(etcd.Revision, written);
+        Assert.Equal(written, delivered);
+    }
+
     private static async Task<Run> WatchAndWriteAsync(SimEtcd etcd)
     {
         var run = new Run(etcd);

@@ -22,8 +22,8 @@ internal static class ReadInterference
     /// <summary>The revision of the first page is lost before a later page. A snapshot must not mix the two.</summary>
     public static async Task ChangePagesAsync(InterferenceTest test)
     {
-        WeakEtcd.Start(test.World, Weakness.NoHistory);
-        Replace(test, Filled(Keys, "0"), keepsClusterId: true);
+        var hasEpochs = !WeakEtcd.Start(test.World, Weakness.NoHistory).Has(Weakness.NoHistory);
+        Replace(test, Filled(Keys, "0", epoch: 1), keepsClusterId: true);
         var (changes, made) = (1 + test.Draw.Below("changes", 3), 0);
         test.Hook.Before = request =>
         {
@@ -42,7 +42,10 @@ internal static class ReadInterference
         {
             if (test.Draw.Chance("replaces", 50))
             {
-                Replace(test, Filled(Keys + test.Draw.Between("more keys", -1, 1), value), keepsClusterId: false);
+                // Without epochs, only the cluster ID shows that the revision of a page is another one.
+                var keepsClusterId = hasEpochs && test.Draw.Chance("keeps the cluster ID", 70);
+                var keys = Keys + test.Draw.Between("more keys", -1, 1);
+                Replace(test, Filled(keys, value, epoch: 1 + made), keepsClusterId);
                 return;
             }
 
@@ -101,6 +104,7 @@ internal static class ReadInterference
     /// <summary>A cache loses its connection and its permission. It must not serve its old contents.</summary>
     public static async Task DenyCacheAsync(InterferenceTest test)
     {
+        Replace(test, Filled(keys: 1, "old"), keepsClusterId: true);
         await using var cache = await RangeCache.OpenAsync(test.Client, KeySelector.All, CancellationToken.None);
         test.Hook.Before = static _ => throw EtcdErrors.PermissionDenied.ToException();
         Replace(test, Filled(Keys, ""), keepsClusterId: false);
@@ -109,9 +113,10 @@ internal static class ReadInterference
         await test.RequireAsync<InvalidOperationException>("a cache without permission", read);
     }
 
-    private static WatchableStore Filled(int keys, string value)
+    private static WatchableStore Filled(int keys, string value, long epoch = 0)
     {
         var store = new WatchableStore();
+        store.BeginEpoch(epoch);
         for (var key = 0; key < keys; key++)
         {
             store.Put(new PutOp($"{Prefix}{key:d2}", value));

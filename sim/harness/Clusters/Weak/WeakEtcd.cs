@@ -89,7 +89,7 @@ internal sealed class WeakEtcd
         var watches = version == EtcdVersion.Etcd34
             ? (Weakness.Watches & ~Weakness.DroppedProgress) | Weakness.EarlyProgress
             : Weakness.Watches;
-        return new(world, world.Network, watches | Weakness.NoHistory)
+        return new(world, world.Network, watches | Weakness.NoHistory | Weakness.OvertakenProgress)
         {
             // etcd derives the ID from its flags, so a restore with the same flags keeps it.
             ClusterId = 0xE7CD,

@@ -25,6 +25,9 @@ internal sealed class WeakWatchStream(
     /// <summary>The watches whose creation has no response yet. The server responds in order.</summary>
     private readonly Queue<Watcher> _creating = [];
     private readonly SortedDictionary<long, Watcher> _watches = [];
+
+    /// <summary>Requested progress that waits for the next response, because that may be a confirmation.</summary>
+    private readonly Queue<WatchResponse> _overtaken = [];
     private ResponseHeader _header = new();
     private Task _sending = Task.CompletedTask;
     private ITimer? _sync;
@@ -60,13 +63,18 @@ internal sealed class WeakWatchStream(
         if (response.Created)
         {
             OnCreated(response);
+            Write(response, watch);
+            SendOvertaken();
+            return _sending;
         }
-        else if (response.Events.Count > 0 && watch is { IsUnsynced: true } && etcd.Has(Weakness.LargeBatches))
+
+        if (response.Events.Count > 0 && watch is { IsUnsynced: true } && etcd.Has(Weakness.LargeBatches))
         {
             AddToBacklog(watch, response);
             return _sending;
         }
-        else if (response.Canceled)
+
+        if (response.Canceled)
         {
             OnCanceled(watch, response);
         }
@@ -80,7 +88,15 @@ internal sealed class WeakWatchStream(
             }
         }
 
-        Send(response, watch);
+        if (response is { WatchId: -1, Canceled: false } && _creating.Count > 0 && etcd.Has(Weakness.OvertakenProgress))
+        {
+            _overtaken.Enqueue(response);
+        }
+        else
+        {
+            Send(response, watch);
+        }
+
         return _sending;
     }
 
@@ -199,6 +215,20 @@ internal sealed class WeakWatchStream(
 
     /// <summary>Sends a response after all earlier ones.</summary>
     private void Send(WatchResponse response, Watcher? watch)
+    {
+        SendOvertaken();
+        Write(response, watch);
+    }
+
+    private void SendOvertaken()
+    {
+        while (_overtaken.TryDequeue(out var progress))
+        {
+            Write(progress, watch: null);
+        }
+    }
+
+    private void Write(WatchResponse response, Watcher? watch)
     {
         var cuts = watch is { HasFragments: true } && response.Events.Count > 0;
         _sending = SendAfterAsync(_sending, cuts ? Fragmenter.Cut(response, etcd.FragmentBytes) : [response]);

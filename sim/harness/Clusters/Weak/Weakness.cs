@@ -49,6 +49,9 @@ internal enum Weakness
     /// <remarks>This is a bug, which the properties of a watch reject. It isn't part of <see cref="All"/>.</remarks>
     EarlyProgress = 8192,
 
+    /// <summary>The confirmation of a watch overtakes the response to an earlier progress request.</summary>
+    OvertakenProgress = 16384,
+
     /// <summary>The temporary errors. Unlike the other behaviors, they are faults.</summary>
     Errors = DroppedProposals | Overload | UnknownOutcome | NotPrimary,
 
