@@ -70,6 +70,9 @@ public readonly struct Bytes : IEquatable<Bytes>, IComparable<Bytes>
     /// <summary>Returns the same content without keeping a much larger array alive.</summary>
     internal Bytes Detach() => IsSmallPart ? Copy(Span) : this;
 
+    /// <summary>Finds the array that <see cref="Detach"/> doesn't copy; null if the content is shorter.</summary>
+    internal byte[]? FindWholeArray(int minLength) => Length >= minLength && !IsSmallPart ? _array : null;
+
     /// <summary>Creates a byte string by encoding <paramref name="text"/> as UTF-8.</summary>
     /// <exception cref="EncoderFallbackException">The text contains a lone surrogate.</exception>
     public static Bytes Utf8(string text)

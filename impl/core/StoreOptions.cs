@@ -67,11 +67,7 @@ public sealed record StoreOptions
     internal long BatchBytesMax { get; init; } = long.MaxValue;
 
     /// <summary>The maximum memory of a watcher's events of one revision; beyond it, it is canceled.</summary>
-    internal long RevisionBytesMax
-    {
-        get => Math.Max(Math.Min(field, AnswerBytesMax), BufferBytesMax);
-        init;
-    } = long.MaxValue;
+    internal long RevisionBytesMax => Math.Max(AnswerBytesMax, BufferBytesMax);
 
     /// <summary>The memory of a watcher's events beyond which they are only created after a reservation.</summary>
     internal long NotifiedBytesMax { get => Math.Max(field, BufferBytesMax); init; } = long.MaxValue;

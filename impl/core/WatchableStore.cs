@@ -504,8 +504,23 @@ public sealed class WatchableStore
         }
     }
 
-    /// <summary>The memory of all streams and watchers, without their events. Read it while no call runs.</summary>
-    internal long WatchersBytes => _registry.Memory.UsedBytes;
+    /// <summary>Measures the memory of all streams and watchers, and that of their buffered events.</summary>
+    internal (long WatcherBytes, long EventBytes) MeasureWatches()
+    {
+        using (_lock.Enter())
+        {
+            return (_registry.Memory.UsedBytes, _registry.MemoryLimit.UsedBytes);
+        }
+    }
+
+    /// <inheritdoc cref="WatchDelivery.EvictAll"/>
+    internal void EvictBuffers()
+    {
+        using (_lock.Enter())
+        {
+            _delivery.EvictAll();
+        }
+    }
 
     /// <summary>Closes all streams and rejects new streams, because no more writes will come.</summary>
     internal void CloseStreams()

@@ -56,7 +56,7 @@ internal sealed class DiskCapacity(WatchableStore store, DiskSpace disk)
         var needed = SpaceCheck.RecoveryBytes(store.Segments.Measure(), disk, store.Scale) + addedBytes;
         return free >= needed
             ? null
-            : $"The disk has {StoreBudget.Format(free)} free, and the store needs {StoreBudget.Format(needed)}. Free"
+            : $"The disk has {ByteCount.Format(free)} free, and the store needs {ByteCount.Format(needed)}. Free"
                 + " some disk space, or shrink the store and call DefragmentAsync.";
     }
 }

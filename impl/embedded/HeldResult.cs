@@ -1,66 +1,59 @@
-using Grpc.Core;
 using Vigil.Core;
-using Vigil.Replica;
 
 namespace Vigil.Embedded;
 
-/// <summary>Counts the events, the snapshot or the page that an enumerator holds. Not thread-safe.</summary>
+/// <summary>Reads the events, the snapshot or the page that an enumerator holds. Not thread-safe.</summary>
 /// <remarks>
-/// A consumer can keep a result for any time. Results therefore get smaller as their share fills, down to one revision
-/// or one key. If that doesn't fit, the enumerator waits for other consumers. The wait is limited, because they may be
-/// waiting for this consumer.
+/// A consumer can keep a result for any time. Results therefore get smaller as consumers hold more, down to one
+/// revision or one key. If that doesn't fit, the enumerator waits, and reads from history later.
 /// </remarks>
 internal sealed class HeldResult(StoreEngine engine) : IDisposable
 {
-    /// <summary>The size of the smallest batch. A result of up to twice this size is not counted.</summary>
-    private const int SmallBytes = 1024;
-
-    private readonly ResponseMemory _memory = CreateMemory(engine.Member.Memory);
+    private readonly ResultMemory _memory = engine.Memory.CreateResult(isHeld: true);
 
     /// <summary>Whether the reserved memory is for the next read.</summary>
     private bool _hasWaited;
 
-    /// <summary>The memory from which a watch's stream reserves.</summary>
-    public IResponseMemory Memory => _memory;
+    /// <inheritdoc cref="ResultMemory.SpareBytes"/>
+    public long SpareBytes => _memory.SpareBytes;
 
-    /// <summary>The size that a result should have. Most of the share is left to results that can't be split.</summary>
-    public long SpareBytes =>
-        Math.Max(SmallBytes, ((engine.Member.Memory.Plan.HeldBytes / 6) - engine.Member.Memory.Held.UsedBytes) / 8);
+    /// <summary>Opens a stream for one watcher.</summary>
+    public WatchStream OpenStream() => engine.Store.OpenStream(maxWatchers: 1, _memory);
 
-    /// <summary>Releases the last result, and takes one step of a stream that reserves from this object.</summary>
+    /// <summary>Releases the last result, and takes one step of a stream from <see cref="OpenStream"/>.</summary>
     public bool TryBorrow(WatchStream stream, out WatchResponse response)
     {
         if (!_hasWaited)
         {
-            _memory.Release();
+            _memory.Dispose();
         }
 
         _hasWaited = false;
         stream.BatchBytesMax = Math.Min(SpareBytes, engine.Store.Options.BatchBytesMax);
-        return stream.TryBorrow(out response);
+        var isRead = stream.TryBorrow(out response);
+        if (isRead && _memory.ShouldShare)
+        {
+            _memory.Share(response.Events.ToArray().SelectMany(static change => new[] { change.Kv, change.PrevKv }));
+        }
+
+        return isRead;
     }
 
     /// <summary>Waits for memory if a step had no response for lack of it.</summary>
-    /// <exception cref="StoreException">The memory did not become free.</exception>
-    public async ValueTask WaitIfBusyAsync(CancellationToken cancellationToken)
+    /// <exception cref="StoreException">The process has no memory left.</exception>
+    public async ValueTask WaitIfBusyAsync(WatchStream stream, CancellationToken cancellationToken)
     {
         if (_memory.IsBusy)
         {
-            _hasWaited = await CallAsync(
-                async token =>
-                {
-                    await _memory.WaitAsync(token);
-                    return true;
-                },
-                cancellationToken);
+            _hasWaited = await CallAsync(token => WaitAsync(stream, token), cancellationToken);
         }
         else
         {
-            _memory.Release();
+            _memory.Dispose();
         }
     }
 
-    /// <summary>Releases the last result, and reads a range.</summary>
+    /// <summary>Releases the last result, and reads a range at one revision.</summary>
     /// <exception cref="StoreException">The range doesn't fit, or the store has rejected the request.</exception>
     public Task<RangeResult> ReadAsync(RangeOp request, CancellationToken cancellationToken) =>
         CallAsync(token => ReadWholeAsync(request, token), cancellationToken);
@@ -73,8 +66,8 @@ internal sealed class HeldResult(StoreEngine engine) : IDisposable
             {
                 try
                 {
-                    _memory.Release();
-                    return ValueTask.FromResult(engine.Store.Range(request, _memory).Value);
+                    _memory.Dispose();
+                    return ValueTask.FromResult(Share(engine.Store.Range(request, _memory).Value));
                 }
                 catch (Exception e) when (e is MemoryBusyException or InsufficientMemoryException)
                 {
@@ -86,24 +79,38 @@ internal sealed class HeldResult(StoreEngine engine) : IDisposable
         },
         cancellationToken);
 
-    public void Dispose() => _memory.Release();
+    public void Dispose() => _memory.Dispose();
 
-    private static ResponseMemory CreateMemory(MemoryAccount account)
+    private async ValueTask<bool> WaitAsync(WatchStream stream, CancellationToken cancellationToken)
     {
-        // Thousands of new enumerators can fill the heap without any write, which would make room.
-        account.Heap?.KeepRoom();
-        return new(account, context: null)
+        var bytes = _memory.RequestedBytes;
+        try
         {
-            Share = account.Held,
-            SmallBytes = Math.Min(2 * SmallBytes, account.Plan.SmallResponseBytes),
-        };
+            await _memory.WaitAsync(cancellationToken);
+            return true;
+        }
+        catch (InsufficientMemoryException) when (bytes > engine.Store.Options.BufferBytesMax)
+        {
+            // The next read cancels the watch, and names the revision that is too large.
+            stream.RevisionBytesMax = bytes - 1;
+            return false;
+        }
     }
 
-    private ValueTask<RangeResult> ReadWholeAsync(RangeOp request, CancellationToken cancellationToken)
+    private async ValueTask<RangeResult> ReadWholeAsync(RangeOp request, CancellationToken cancellationToken)
     {
-        _memory.Release();
-        return _memory.ReadAsync(
-            () => ValueTask.FromResult(engine.Store.Range(request, _memory).Value), cancellationToken);
+        _memory.Dispose();
+        return Share(await _memory.ReadAsync(memory => engine.Store.Range(request, memory).Value, cancellationToken));
+    }
+
+    private RangeResult Share(RangeResult result)
+    {
+        if (_memory.ShouldShare)
+        {
+            _memory.Share(result.Kvs);
+        }
+
+        return result;
     }
 
     private async Task<T> CallAsync<T>(Func<CancellationToken, ValueTask<T>> call, CancellationToken cancellationToken)
@@ -116,14 +123,6 @@ internal sealed class HeldResult(StoreEngine engine) : IDisposable
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             throw engine.ClosedException();
-        }
-        catch (RpcException)
-        {
-            throw new StoreException(
-                StoreError.NoSpace,
-                $"Other watches and scans hold {StoreBudget.Format(engine.Member.Memory.Held.UsedBytes)} of memory for"
-                + " results that are still being processed. Advance or dispose their enumerators, or give the process"
-                + " more memory.");
         }
     }
 }

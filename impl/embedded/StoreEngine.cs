@@ -29,23 +29,18 @@ internal sealed class StoreEngine : IAsyncDisposable
     private StoreEngine(string name, MemberLog? log, VigilStoreOptions options, StoreEnvironment environment)
     {
         (Name, Options, Time) = (name, options, environment.Time);
+        Memory = new StoreMemory(environment);
         var seams = new MemberSeams(environment.Time, environment.Entropy, environment.Spawner, (_, e) => Fail(e))
         {
             RetentionTime = options.TimeProvider,
-            Memory = new MemoryAccount(
-                new MemoryPlan(environment.HeapBytes), environment.Time, heap: environment.Heap),
+            Memory = Memory.Account,
         };
         var ids = log?.Storage.Identity ?? new StorageIdentity(1, 1);
         var compaction = options.CreateCompactionPolicy();
 
         // The WAL must replay with any limit, so requests are checked before they get to the store.
-        var scale = FitScale(options.Limits.Scale, log?.Storage.Space, seams.Memory.Plan);
-        Store = new WatchableStore(seams.Memory.Plan.LimitEmbedded(options.Limits) with
-        {
-            TxnOpsMax = int.MaxValue,
-            Scale = scale,
-            KeepRoom = () => environment.Heap?.KeepRoom(),
-        });
+        var limits = options.Limits with { TxnOpsMax = int.MaxValue };
+        Store = new WatchableStore(seams.Memory.Plan.LimitEmbedded(limits, log?.Storage.Space));
         _replica = new ReplicaAssembly(
             seams,
             new ServerIdentity(ids.ClusterId, ids.MemberId),
@@ -54,7 +49,7 @@ internal sealed class StoreEngine : IAsyncDisposable
             log is null ? null : compaction,
             log,
             CallerOptions.Default);
-        _upkeep = new StoreUpkeep(_replica, options, environment.StepBytes);
+        _upkeep = new StoreUpkeep(_replica, options, environment);
 
         // It compacts inside the timer's callback, so a test sees the effect as soon as it has advanced its clock.
         if (log is null && compaction is not null)
@@ -73,6 +68,8 @@ internal sealed class StoreEngine : IAsyncDisposable
 
     /// <summary>The store, for reads. It has every acknowledged write and no write that could still be lost.</summary>
     public WatchableStore Store { get; }
+
+    public StoreMemory Memory { get; }
 
     public LocalMember Member => _replica.Member;
 
@@ -126,6 +123,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         try
         {
             await log.LoadAsync(engine._replica, environment.Time, engine.Fail, cancellationToken);
+            engine.Member.Budget.Report();
             return engine;
         }
         catch
@@ -199,13 +197,8 @@ internal sealed class StoreEngine : IAsyncDisposable
     }
 
     /// <summary>Reads the store on the caller's thread, unless the result has to wait for memory.</summary>
-    public Task<T> ReadAsync<T>(Func<IResponseMemory, T> read, CancellationToken cancellationToken) => CallAsync(
-        async _ =>
-        {
-            using var memory = CreateMemory();
-            return await memory.ReadAsync(() => ValueTask.FromResult(read(memory)), cancellationToken);
-        },
-        cancellationToken);
+    public Task<T> ReadAsync<T>(Func<IResponseMemory, T> read, CancellationToken cancellationToken) =>
+        CallAsync(_ => Memory.ReadAsync(read, cancellationToken), cancellationToken);
 
     /// <summary>Calls the member, outside the caller's synchronization context.</summary>
     public Task<T> CallAsync<T>(Func<LocalMember, ValueTask<T>> call, CancellationToken cancellationToken)
@@ -227,12 +220,17 @@ internal sealed class StoreEngine : IAsyncDisposable
     }
 
     /// <summary>Creates the exception that says why the store has closed.</summary>
-    public Exception ClosedException() => _failure is { } failure
-        ? new IOException(
-            $"The store in {Name} has stopped: {failure.Message.TrimEnd('.')}. Fix the cause, dispose the store and"
-            + " open it again.",
-            failure)
-        : new ObjectDisposedException(nameof(VigilStore));
+    public Exception ClosedException()
+    {
+        if (_failure is not { } failure)
+        {
+            return new ObjectDisposedException(nameof(VigilStore));
+        }
+
+        var cause = StoreMemory.IsShortage(failure) ? "the process ran out of memory" : failure.Message.TrimEnd('.');
+        return new IOException(
+            $"The store in {Name} has stopped: {cause}. Fix the cause, dispose the store and open it again.", failure);
+    }
 
     /// <summary>Closes the store. Every call waits until the directory is unlocked.</summary>
     public async ValueTask DisposeAsync()
@@ -256,7 +254,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         {
             if (command is WriteCommand write)
             {
-                Member.Budget.CheckOperands(write.Op);
+                Member.Budget.CheckComparisons(write.Op);
             }
 
             await _upkeep.ReserveAsync(command, growth, cancellationToken);
@@ -264,12 +262,12 @@ internal sealed class StoreEngine : IAsyncDisposable
             using var share = await Member.Memory.ReserveProposalAsync(
                 growth.RequestBytes, Timeout.InfiniteTimeSpan, cancellationToken);
             var result = await Member.Cluster.ProposeAsync(command, AuthInfo.Root, cancellationToken);
-            using var memory = result.Value is UnreadAnswer ? CreateMemory() : null;
-            return (memory is null ? result : await memory.ReadAsync(result, cancellationToken)).As<T>().Value;
+            result = result.Value is UnreadAnswer ? await Memory.ReadAsync(result, cancellationToken) : result;
+            return result.As<T>().Value;
         }
-        catch (InsufficientMemoryException e)
+        catch (InsufficientMemoryException e) when (!isReserved)
         {
-            throw Reject(e);
+            throw StoreMemory.Reject(e);
         }
         catch (Exception e) when (IsCausedByStop(e))
         {
@@ -294,7 +292,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         }
         catch (InsufficientMemoryException e)
         {
-            throw Reject(e);
+            throw StoreMemory.Reject(e);
         }
         catch (Exception e) when (IsCausedByStop(e))
         {
@@ -304,27 +302,9 @@ internal sealed class StoreEngine : IAsyncDisposable
         }
     }
 
-    /// <remarks>The other calls release their memory as soon as they have read, so a wait needs no limit.</remarks>
-    private ResponseMemory CreateMemory() => new(Member.Memory, context: null) { MaxWait = Timeout.InfiniteTimeSpan };
-
-    private static StoreException Reject(InsufficientMemoryException shortage) =>
-        new(StoreError.NoSpace, $"There is too little memory: {shortage.Message}.");
-
     /// <remarks>A value file that can't be read has either been closed by the node, or stops the node.</remarks>
     private static bool IsCausedByStop(Exception failure) =>
         failure is StorageException || (failure is RpcException error && EtcdErrors.Stopped.Is(error));
-
-    /// <summary>Limits segments to a size that can be rewritten when the memory or the disk is nearly full.</summary>
-    private static StoreScale FitScale(StoreScale scale, DiskSpace? disk, MemoryPlan memory)
-    {
-        var maxBytes = 2 * Math.Min(memory.BacklogBytes, disk?.StepBytes ?? long.MaxValue);
-        return scale with
-        {
-            SegmentBytes = (int)Math.Min(scale.SegmentBytes, maxBytes),
-            MergedBytes = (int)Math.Min(scale.MergedBytes, maxBytes / 2),
-            GarbageBytes = (int)Math.Min(scale.GarbageBytes, maxBytes / 8),
-        };
-    }
 
     private async Task ReplayAsync(ISpawner spawner, CancellationToken cancellationToken)
     {
@@ -380,6 +360,7 @@ internal sealed class StoreEngine : IAsyncDisposable
             _stopping.Cancel();
             await _running;
             _memoryCompactor?.Dispose();
+            _upkeep.Dispose();
             _replica.Dispose();
             _readOnlyLog?.Dispose();
             _disposed.SetResult();

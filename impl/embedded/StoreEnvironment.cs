@@ -16,11 +16,8 @@ internal sealed record StoreEnvironment(TimeProvider Time, IEntropy Entropy, ISp
     /// <summary>The sizes of the WAL's files.</summary>
     public StorageOptions Storage { get; init; } = new();
 
-    /// <summary>The memory that the process may use, in bytes.</summary>
-    public long HeapBytes { get; init; } = long.MaxValue;
-
-    /// <summary>The heap of the process; null if it is not measured.</summary>
-    public IHeap? Heap { get; init; }
+    /// <summary>The budget that all stores of the process share; null for no limit.</summary>
+    public HeapBudget? Heap { get; init; }
 
     /// <summary>The bytes after which a small store applies retention and takes a snapshot: 1 MiB by default.</summary>
     public long StepBytes => Math.Max(1, Node.SnapshotAfterBytes / 16);

@@ -5,7 +5,7 @@ namespace Vigil.Embedded;
 
 /// <summary>Applies retention and frees space when a store opens, grows, compacts, fills and closes.</summary>
 /// <remarks>A program may end before any timer fires, or fill its memory between two timers. Thread-safe.</remarks>
-internal sealed class StoreUpkeep
+internal sealed class StoreUpkeep : IDisposable
 {
     /// <summary>The largest put that a probe tries. A store that rejects only larger ones isn't full.</summary>
     private const int MaxProbedBytes = 64 << 10;
@@ -14,6 +14,7 @@ internal sealed class StoreUpkeep
         + " discard history. To limit history, set RetainRevisions or RetainFor.";
 
     private readonly ReplicaAssembly _replica;
+    private readonly BufferRelease _buffers;
 
     /// <summary>Null for a store in memory.</summary>
     private readonly DiskCapacity? _disk;
@@ -32,9 +33,10 @@ internal sealed class StoreUpkeep
     /// <summary>The attempt to make room that all waiting writes share; null if none is running.</summary>
     private Task? _makingRoom;
 
-    public StoreUpkeep(ReplicaAssembly replica, VigilStoreOptions options, long stepBytes)
+    public StoreUpkeep(ReplicaAssembly replica, VigilStoreOptions options, StoreEnvironment environment)
     {
-        (_replica, _stepBytes) = (replica, stepBytes);
+        (_replica, _stepBytes) = (replica, environment.StepBytes);
+        _buffers = new BufferRelease(replica, environment.Time, SmallLogBytes);
         _disk = Member.Space.Disk is { } disk ? new DiskCapacity(Member.Store, disk) : null;
         _retainsRevisions = options.RetainRevisions is not null;
         _compactor = replica.Compactor ?? (options.RetainRevisions is { } revisions
@@ -53,6 +55,7 @@ internal sealed class StoreUpkeep
         await EndExpiredLeasesAsync(cancellationToken);
         await (_compactor?.EvaluateAsync(isStart: true, cancellationToken) ?? Task.CompletedTask);
         await ReclaimAsync(_stepBytes, cancellationToken);
+        Member.Budget.Report();
     }
 
     /// <summary>Leaves little garbage on the disk, and little WAL to replay.</summary>
@@ -60,6 +63,13 @@ internal sealed class StoreUpkeep
     {
         await (_compactor?.EvaluateAsync(isStart: false, CancellationToken.None) ?? Task.CompletedTask);
         await ReclaimAsync(SmallLogBytes, CancellationToken.None);
+    }
+
+    /// <summary>Leaves the store's memory to the other stores of the process.</summary>
+    public void Dispose()
+    {
+        _buffers.Dispose();
+        Member.Budget.Close();
     }
 
     /// <summary>Frees compacted history. If the store has shrunk much, also frees its disk space at once.</summary>
@@ -192,6 +202,7 @@ internal sealed class StoreUpkeep
         {
             await RetainRevisionsAsync();
             await ReclaimAsync(SmallLogBytes, cancellationToken);
+            Member.Budget.Shared?.Remeasure();
         }
         finally
         {

@@ -35,7 +35,7 @@ internal sealed class StoreWatch : IStoreWatch
         {
             if (!TryBorrow(stream, held, out var response, cancellationToken))
             {
-                await held.WaitIfBusyAsync(cancellationToken);
+                await held.WaitIfBusyAsync(stream, cancellationToken);
                 await stream.WaitToReadAsync(cancellationToken);
             }
 
@@ -87,7 +87,7 @@ internal sealed class StoreWatch : IStoreWatch
 
                 if (!TryBorrow(stream, held, out response, cancellationToken))
                 {
-                    await held.WaitIfBusyAsync(cancellationToken);
+                    await held.WaitIfBusyAsync(stream, cancellationToken);
                     await (cursor?.WaitToReadAsync(stream, cancellationToken)
                         ?? stream.WaitToReadAsync(cancellationToken));
                 }
@@ -122,7 +122,7 @@ internal sealed class StoreWatch : IStoreWatch
         {
             if (!TryBorrow(stream, held, out response, cancellationToken))
             {
-                await held.WaitIfBusyAsync(cancellationToken);
+                await held.WaitIfBusyAsync(stream, cancellationToken);
                 await stream.WaitToReadAsync(cancellationToken);
             }
 
@@ -143,7 +143,8 @@ internal sealed class StoreWatch : IStoreWatch
     {
         try
         {
-            var stream = _engine.Store.OpenStream(maxWatchers: 1, held.Memory);
+            _engine.Memory.AdmitWatch(_engine.Member);
+            var stream = held.OpenStream();
             stream.Create(new WatchOptions
             {
                 Range = _options.Range,

@@ -28,6 +28,8 @@ internal sealed class HeapCase
 
         // A case takes time in proportion to its heap, and a small heap has the least slack.
         HeapBytes = (long)Between(128, Between(128, 1024)) << 20;
+        var isLibrary = Subject is Subject.Durable or Subject.InMemory;
+        HostBytes = isLibrary && Chance(50) ? Between(HeapBytes / 16, HeapBytes / 3 * 2) : 0;
     }
 
     public int Seed { get; }
@@ -35,6 +37,9 @@ internal sealed class HeapCase
     public Subject Subject { get; }
 
     public long HeapBytes { get; }
+
+    /// <summary>The data that the application keeps beside an embedded store.</summary>
+    public long HostBytes { get; }
 
     /// <summary>Draws a number whose logarithm is uniform. Both bounds are inclusive, and at least 1.</summary>
     public int Between(long min, long max) =>
@@ -44,5 +49,6 @@ internal sealed class HeapCase
 
     public T OneOf<T>(IReadOnlyList<T> items) => items[_random.Next(items.Count)];
 
-    public override string ToString() => $"seed {Seed}, {Subject}, {HeapBytes >> 20} MiB";
+    public override string ToString() =>
+        $"seed {Seed}, {Subject}, {HeapBytes >> 20} MiB{(HostBytes > 0 ? $", {HostBytes >> 20} MiB of the host" : "")}";
 }

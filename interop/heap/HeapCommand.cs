@@ -8,7 +8,8 @@ namespace Vigil.Interop.Heap;
 /// <summary>Runs generated workloads on real processes with a real heap limit.</summary>
 /// <remarks>
 /// The property: each call succeeds, waits, or is rejected with its cause. The store never stops, opens again within
-/// the same limit, and can be emptied and used again.
+/// the same limit, and can be emptied and used again. An embedded store rejects nothing that <see cref="NeedCheck"/>
+/// finds to fit.
 /// </remarks>
 internal static class HeapCommand
 {
@@ -44,9 +45,17 @@ internal static class HeapCommand
     }
 
     /// <summary>Runs a part of a case of the library, in the process that has the heap limit.</summary>
-    public static Task RunPartAsync(string folder, string seed, string[] keys) => keys is [var count]
-        ? LibraryWorkload.ReopenAsync(folder, long.Parse(count, CultureInfo.InvariantCulture))
-        : LibraryWorkload.FillAsync(new HeapCase(int.Parse(seed, CultureInfo.InvariantCulture)), folder);
+    public static async Task RunPartAsync(string folder, string seed, string[] keys)
+    {
+        var test = new HeapCase(int.Parse(seed, CultureInfo.InvariantCulture));
+        var itemBytes = test.Between(100, 1_000_000);
+        var hostData = Enumerable.Range(0, (int)(test.HostBytes / (itemBytes + 32))).Select(_ => new byte[itemBytes]);
+        var kept = hostData.ToArray();
+        await (keys is [var count]
+            ? LibraryWorkload.ReopenAsync(folder, long.Parse(count, CultureInfo.InvariantCulture))
+            : LibraryWorkload.FillAsync(test, folder));
+        GC.KeepAlive(kept);
+    }
 
     private static async Task<bool> RunAsync(HeapCase test, string vigil, bool isVerbose)
     {

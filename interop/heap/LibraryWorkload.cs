@@ -8,7 +8,12 @@ namespace Vigil.Interop.Heap;
 internal sealed class LibraryWorkload(HeapCase test, VigilStore store, string folder)
     : Workload(test, store, Console.Out)
 {
-    protected override IEnumerable<Func<Task<string>>> OwnSteps => [BackUpAsync, StallAsync, StallAsync];
+    private readonly List<VigilStore> _neighbors = [];
+
+    protected override NeedCheck Needs => field ??= new NeedCheck(Test, Store, Draws);
+
+    protected override IEnumerable<Func<Task<string>>> OwnSteps =>
+        [BackUpAsync, StallAsync, StallAsync, OpenNeighborsAsync, OpenNeighborsAsync];
 
     /// <summary>Runs the workload, and prints the number of keys as its last line.</summary>
     public static async Task FillAsync(HeapCase test, string folder)
@@ -36,18 +41,44 @@ internal sealed class LibraryWorkload(HeapCase test, VigilStore store, string fo
         await RecoverAsync(store, keys);
     }
 
+    /// <summary>Checks that no other store has stopped, and closes them.</summary>
+    public override async ValueTask DisposeAsync()
+    {
+        await base.DisposeAsync();
+        foreach (var neighbor in _neighbors)
+        {
+            await neighbor.DeleteAsync("0");
+            await neighbor.DisposeAsync();
+        }
+    }
+
     protected override async Task ReadWatchAsync(string prefix, bool hasPrevious)
     {
         var options = StoreWatchOptions.For(KeyRange.Prefix(prefix)) with { PrevKv = hasPrevious };
         await Store.WatchAsync(options, Ending).CountAsync(Ending);
     }
 
-    protected override void CheckFull(string rejection)
+    /// <summary>Opens further stores in this process, and writes to one after the other.</summary>
+    private async Task<string> OpenNeighborsAsync()
     {
-        if (rejection.Contains("would need", StringComparison.Ordinal)
-            && GC.GetTotalMemory(forceFullCollection: true) is var used && used < Test.HeapBytes / 5)
+        var (count, isDurable) = (Test.Between(1, 40), Test.Chance(75));
+        var value = Bytes.Wrap(new byte[Test.Between(5_000, 100_000)]);
+        var puts = Test.Between(Test.HeapBytes / 4, 2 * Test.HeapBytes) / count / value.Length;
+        Console.WriteLine($"opens {count} stores (durable: {isDurable}) with {puts} values of {value.Length} bytes");
+        var rejection = await RejectionOf(WriteAsync, needs => needs.OfWriteAsync(10 * value.Length));
+        return $"  {rejection ?? "all fit"}";
+
+        async Task WriteAsync()
         {
-            throw new InvalidOperationException($"Only {used >> 20} MiB of the heap are in use: {rejection}");
+            for (var left = count; left > 0; left--)
+            {
+                var path = Path.Combine(folder, $"neighbor{_neighbors.Count}");
+                _neighbors.Add(isDurable ? await VigilStore.OpenAsync(path) : VigilStore.CreateInMemory());
+                foreach (var keys in Enumerable.Range(0, puts).Chunk(10))
+                {
+                    await _neighbors[^1].TxnAsync(new TxnOp([], [.. keys.Select(i => new PutOp($"{i}", value))], []));
+                }
+            }
         }
     }
 
@@ -70,22 +101,25 @@ internal sealed class LibraryWorkload(HeapCase test, VigilStore store, string fo
 
         // A consumer that may visit every key before it gets an item takes that much time.
         var count = Test.Between(1, visitsAll ? Math.Min(1000, 20_000_000 / (keys + 1)) : 1000);
+        var isWatch = kind.StartsWith("watches", StringComparison.Ordinal);
         Console.WriteLine($"opens {count} {kind}");
         for (var i = 0; i < count; i++)
         {
             var results = open();
-            Keep(async () =>
-            {
-                var left = items;
-                await foreach (var result in results)
-                {
-                    left -= result is StoreWatchResponse ? 1000 : 1;
-                    await (left > 0 ? Task.CompletedTask : Task.Delay(Timeout.Infinite, Ending));
-                }
-            });
+            Keep(() => ConsumeAsync(results), needs => isWatch ? needs.OfWatch : needs.OfOnePair);
         }
 
         return $"  each stalls after {items} events or keys";
+
+        async Task ConsumeAsync(IAsyncEnumerable<object> results)
+        {
+            var left = items;
+            await foreach (var result in results)
+            {
+                left -= result is StoreWatchResponse ? 1000 : 1;
+                await (left > 0 ? Task.CompletedTask : Task.Delay(Timeout.Infinite, Ending));
+            }
+        }
     }
 
     private async Task<string> BackUpAsync()

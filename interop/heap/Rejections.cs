@@ -17,6 +17,11 @@ internal static class Rejections
         "no memory for the response",
     ];
 
+    /// <summary>Whether a rejection blames the memory. The limit on comparisons is one of time.</summary>
+    public static bool IsShortage(Exception rejection) =>
+        rejection is StoreException { Error: StoreError.NoSpace } or InsufficientMemoryException or IOException
+        && !rejection.Message.Contains("compares more than", StringComparison.Ordinal);
+
     /// <summary>Whether a failure is a rejection that names its cause, and that leaves the store usable.</summary>
     public static bool Includes(Exception failure) => failure switch
     {
@@ -26,6 +31,7 @@ internal static class Rejections
         StoreException { Error: StoreError.LeaseNotFound } => true,
         StoreException { Error: StoreError.KeyNotFound or StoreError.DuplicateKey or StoreError.Compacted } => true,
         WatchCompactedException => true,
+        InsufficientMemoryException => failure.Message.Contains("was applied", StringComparison.Ordinal),
         ArgumentException => failure.Message.Contains("Split the data", StringComparison.Ordinal),
         _ => Array.Exists(OfServer, cause => failure.Message.Contains(cause, StringComparison.Ordinal)),
     };

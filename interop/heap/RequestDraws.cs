@@ -15,10 +15,12 @@ internal sealed class RequestDraws(HeapCase test, Func<long> currentRevision)
     /// <summary>The leases that many keys may share.</summary>
     public List<long> Leases { get; } = [];
 
+    public IReadOnlyList<Batch> Batches => _batches;
+
     /// <summary>Notes keys that are about to be written, and returns the function that names them.</summary>
-    public Func<int, string> Add(long count, int keyBytes, Bytes value)
+    public Func<int, string> Add(long count, int keyBytes, Bytes value, int valueBytes)
     {
-        _batches.Add(new Batch($"{Prefix}{_batches.Count}/", count, keyBytes, value));
+        _batches.Add(new Batch($"{Prefix}{_batches.Count}/", count, keyBytes, value, valueBytes));
         return _batches[^1].Key;
     }
 
@@ -102,7 +104,12 @@ internal sealed class RequestDraws(HeapCase test, Func<long> currentRevision)
 
     private string Key(Batch batch) => batch.Key(test.Between(1, batch.Count) - 1);
 
-    private sealed record Batch(string Prefix, long Count, int KeyBytes, Bytes Value)
+    /// <param name="Prefix">The prefix of the keys.</param>
+    /// <param name="Count">The number of keys.</param>
+    /// <param name="KeyBytes">The length to which the keys are padded.</param>
+    /// <param name="Value">The value of later puts.</param>
+    /// <param name="ValueBytes">The length of the longest value.</param>
+    internal sealed record Batch(string Prefix, long Count, int KeyBytes, Bytes Value, int ValueBytes)
     {
         public string Key(int number) => $"{Prefix}{number % Count:x}/".PadRight(KeyBytes);
     }

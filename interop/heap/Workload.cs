@@ -12,8 +12,14 @@ internal abstract class Workload(HeapCase test, VigilStore store, TextWriter log
     private const string Witness = "witness";
     private const int BatchBytes = 200_000;
 
+    /// <summary>A step can have thousands of rejections, and each check collects the garbage.</summary>
+    private const int ChecksPerStep = 4;
+
     private readonly CancellationTokenSource _ending = new();
     private readonly ConcurrentBag<Task> _watches = [];
+
+    /// <summary>The number of checks of rejections that the current step may still make.</summary>
+    private int _checksLeft = ChecksPerStep;
 
     protected HeapCase Test => test;
 
@@ -22,6 +28,9 @@ internal abstract class Workload(HeapCase test, VigilStore store, TextWriter log
     protected RequestDraws Draws { get; } = new(test, () => store.CurrentRevision);
 
     protected CancellationToken Ending => _ending.Token;
+
+    /// <summary>Judges the rejections; null if the store is in another process.</summary>
+    protected virtual NeedCheck? Needs => null;
 
     /// <summary>The steps that only this kind of subject has.</summary>
     protected abstract IEnumerable<Func<Task<string>>> OwnSteps { get; }
@@ -38,6 +47,7 @@ internal abstract class Workload(HeapCase test, VigilStore store, TextWriter log
         await log.WriteLineAsync(await FillAsync());
         for (var count = test.Between(5, 10); count > 0; count--)
         {
+            _checksLeft = ChecksPerStep;
             var (clock, step) = (Stopwatch.StartNew(), await test.OneOf(steps)());
             await log.WriteLineAsync($"{step} ({clock.Elapsed.TotalSeconds:0.0} s)");
             await Task.WhenAll(_watches.Where(static watch => watch.IsFaulted));
@@ -103,13 +113,23 @@ internal abstract class Workload(HeapCase test, VigilStore store, TextWriter log
     /// <summary>Reads a watch until it ends.</summary>
     protected abstract Task ReadWatchAsync(string prefix, bool hasPrevious);
 
-    /// <summary>Called when a write is rejected for lack of space.</summary>
-    protected virtual void CheckFull(string rejection)
+    /// <summary>Like the other overload, and checks that a shortage of memory was real.</summary>
+    protected Task<string?> RejectionOf(Func<Task> call, Func<NeedCheck, Task<long>> need) => RejectionOf(async () =>
     {
-    }
+        try
+        {
+            await call();
+        }
+        catch (Exception e) when (
+            Needs is { } needs && Rejections.IsShortage(e) && Interlocked.Decrement(ref _checksLeft) >= 0)
+        {
+            needs.Check(e.Message, NeedCheck.MeasureLiveBytes(), await need(needs));
+            throw;
+        }
+    });
 
     /// <summary>Runs a watch or a backup beside the later steps.</summary>
-    protected void Keep(Func<Task> read)
+    protected void Keep(Func<Task> read, Func<NeedCheck, long>? need = null)
     {
         _watches.Add(KeepAsync());
 
@@ -117,7 +137,7 @@ internal abstract class Workload(HeapCase test, VigilStore store, TextWriter log
         {
             try
             {
-                await RejectionOf(read);
+                await RejectionOf(read, needs => Task.FromResult(need?.Invoke(needs) ?? 0));
             }
             catch (Exception) when (Ending.IsCancellationRequested)
             {
@@ -137,13 +157,14 @@ internal abstract class Workload(HeapCase test, VigilStore store, TextWriter log
         var batch = hasOwnLeases ? 1 : Math.Clamp(BatchBytes / itemBytes, 1, 128);
         var writers = hasOwnLeases ? Math.Clamp(10 * BatchBytes / itemBytes, 1, 200) : test.Between(1, 8);
         var (count, next) = (test.Between(test.HeapBytes / 16, test.HeapBytes) / itemBytes, 0);
-        var keyOf = Draws.Add(Math.Min(keys, count + batch), keyBytes, value);
+        var keyOf = Draws.Add(Math.Min(keys, count + batch), keyBytes, value, value.Length);
         await log.WriteLineAsync(
             $"{writers} writers put {count} keys of {keyBytes} bytes, {Math.Min(keys, count)} distinct, with values of"
             + $" {value.Length} bytes{(hasOwnLeases ? " and a lease each" : lease != 0 ? " and one lease" : "")}");
-        var rejections = await Task.WhenAll(Enumerable.Range(0, writers).Select(_ => RejectionOf(WriteAsync)));
+        var rejections = await Task.WhenAll(Enumerable.Range(0, writers).Select(
+            _ => RejectionOf(WriteAsync, needs => needs.OfWriteAsync((long)batch * itemBytes))));
         var rejection = rejections.FirstOrDefault(static one => one is not null);
-        CheckFull(rejection ?? "");
+        await (Needs?.NoteGrowthAsync() ?? Task.CompletedTask);
         return rejection is null ? "  all fit" : $"  after {next} keys: {rejection}";
 
         async Task WriteAsync()
@@ -168,12 +189,13 @@ internal abstract class Workload(HeapCase test, VigilStore store, TextWriter log
     {
         var value = new byte[test.Between(1000, test.HeapBytes / 16)];
         var count = test.Between(1, Math.Min(20_000, 2 * test.HeapBytes / value.Length));
-        var keyOf = Draws.Add(count, keyBytes: 0, value: default);
+        var keyOf = Draws.Add(count, keyBytes: 0, value: default, value.Length);
         await log.WriteLineAsync($"puts {count} values of {value.Length} bytes at once");
 
         // Each call copies the array.
-        var rejections = await Task.WhenAll(
-            Enumerable.Range(0, count).Select(i => RejectionOf(() => store.PutAsync(keyOf(i), value))));
+        var rejections = await Task.WhenAll(Enumerable.Range(0, count).Select(
+            i => RejectionOf(() => store.PutAsync(keyOf(i), value), needs => needs.OfWriteAsync(value.Length))));
+        await (Needs?.NoteGrowthAsync() ?? Task.CompletedTask);
         return $"  {rejections.Count(static one => one is null)} fit";
     }
 
@@ -184,7 +206,8 @@ internal abstract class Workload(HeapCase test, VigilStore store, TextWriter log
         {
             var callers = test.Between(1, 16);
             var (op, lease) = (Draws.Op(maxOps: 128 / callers), Draws.Number("lease"));
-            var (text, send) = test.Between(1, 20) switch
+            var kind = test.Between(1, 20);
+            var (text, send) = kind switch
             {
                 > 16 => ("lists the leases", () => store.ListLeasesAsync()),
                 > 12 => ("lists the keys of a lease", () => store.GetLeaseAsync(lease)),
@@ -193,8 +216,12 @@ internal abstract class Workload(HeapCase test, VigilStore store, TextWriter log
                 _ => (Describe(op), (Func<Task>)(() => SendAsync(op))),
             };
             await log.WriteLineAsync($"{callers} times: {text}");
+            var need = Needs is null ? 0 : kind < 10 ? await Needs.OfAsync(op) : Needs.OfWatch;
             var rejections = await Task.WhenAll(Enumerable.Range(0, callers).Select(_ => Task.Factory.StartNew(
-                () => RejectionOf(send), default, TaskCreationOptions.LongRunning, TaskScheduler.Default).Unwrap()));
+                () => RejectionOf(send, _ => Task.FromResult(need)),
+                default,
+                TaskCreationOptions.LongRunning,
+                TaskScheduler.Default).Unwrap()));
             await log.WriteLineAsync($"  {rejections.FirstOrDefault(static one => one is not null) ?? "all fit"}");
         }
 
@@ -229,7 +256,7 @@ internal abstract class Workload(HeapCase test, VigilStore store, TextWriter log
         var keyBytes = test.Between(8, 20_000);
         var count = test.Between(1, Math.Min(20_000, test.HeapBytes / 16 / (1000 + (3 * keyBytes))));
         var hasPrevious = test.Chance(50);
-        Keep(() => ReadWatchAsync(RequestDraws.Prefix, hasPrevious));
+        Keep(() => ReadWatchAsync(RequestDraws.Prefix, hasPrevious), static needs => needs.OfWatch);
         for (var i = 0; i < count; i++)
         {
             var prefix = $"idle/{_watches.Count}/".PadRight(keyBytes);

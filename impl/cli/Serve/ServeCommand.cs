@@ -82,7 +82,7 @@ internal static class ServeCommand
     {
         await WarmUp.RunAsync(cancellationToken);
         using var traces = export?.Begin();
-        await using var host = await VigilHost.StartAsync(options, cancellationToken);
+        await using var host = await VigilHost.StartAsync(options with { OwnsProcess = true }, cancellationToken);
         terminal.WriteLine($"vigil {VersionCommand.Version} serves {string.Join(", ", host.Urls)}");
         foreach (var warning in host.Warnings)
         {

@@ -68,7 +68,7 @@ internal class ReplicaAssembly : IDisposable
                 OnFault = seams.OnFault,
             },
             log.Recovered,
-            log.Node.Within(seams.Memory.Plan).Within(log.Storage.Space)));
+            seams.Memory.Plan.Limit(log.Node).Within(log.Storage.Space)));
         if (log is null)
         {
             var sequence = new BootUniqueIds(seams.Time, seams.Entropy, "store.epoch").Next();
@@ -87,6 +87,7 @@ internal class ReplicaAssembly : IDisposable
                 store, lessor, seams.Memory.Plan.Within(limits.MemoryBudgetBytes), log is { Node.IsStandalone: false })
             {
                 Heap = seams.Memory.Heap,
+                Shared = seams.Memory.Shared,
             },
             EncodesResponses = seams.EncodesResponses,
         };

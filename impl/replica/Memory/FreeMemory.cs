@@ -22,20 +22,16 @@ internal sealed class FreeMemory(IHeap heap, long heapBytes)
     {
         if (Interlocked.Read(ref _lentBytes) + bytes < MaxUsedBytes && !CanLend(bytes))
         {
-            heap.Collect();
+            // The measurement frees the garbage, if that is allowed.
+            _ = heap.MeasureLiveBytes();
         }
     }
 
-    /// <summary>Whether a single large response fits. An eighth of the heap stays free for writes.</summary>
+    /// <summary>Whether a single large response fits.</summary>
     /// <remarks>Frees the garbage if the answer depends on it, so call it outside all locks.</remarks>
-    public bool HasRoomFor(long bytes, bool isUrgent = false)
+    public bool HasRoomFor(long bytes)
     {
-        var maxUsedBytes = heapBytes - (heapBytes / 8) - bytes;
-        if (maxUsedBytes > 0 && heap.UsedBytes > maxUsedBytes)
-        {
-            heap.Collect(isUrgent);
-        }
-
-        return heap.UsedBytes <= maxUsedBytes;
+        var maxUsedBytes = MemoryPlan.UsableOf(heapBytes) - bytes;
+        return maxUsedBytes > 0 && (heap.UsedBytes <= maxUsedBytes || heap.MeasureLiveBytes() <= maxUsedBytes);
     }
 }

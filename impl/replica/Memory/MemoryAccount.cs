@@ -26,7 +26,6 @@ internal sealed class MemoryAccount
         Responses = new(plan.ResponseBytes, time, Report("responses"), Free);
         LargeResponses = new(plan.LargeResponseBytes, time, Report("responses"), Free);
         Streams = new(plan.StreamBytes, time, Report("streams"));
-        Held = new(plan.HeldBytes, time, Report("results"));
         Connections = new(plan.ConnectionBytes, time, Report("connections"), Free);
         Blocks = new(plan.PooledBytes);
 
@@ -42,6 +41,9 @@ internal sealed class MemoryAccount
 
     /// <summary>Null if the heap is not measured.</summary>
     public FreeMemory? Free { get; }
+
+    /// <summary>The budget that an embedded store shares with its process; null for a server.</summary>
+    public HeapBudget? Shared { get; init; }
 
     public MemoryShare Requests { get; }
 
@@ -59,9 +61,6 @@ internal sealed class MemoryAccount
 
     /// <summary>The share of <see cref="StreamMemory"/>. It doesn't borrow, because it might never repay.</summary>
     public MemoryShare Streams { get; }
-
-    /// <inheritdoc cref="MemoryPlan.HeldBytes"/>
-    public MemoryShare Held { get; }
 
     public MemoryShare Connections { get; }
 

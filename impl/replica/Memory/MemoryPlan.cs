@@ -1,4 +1,5 @@
 using Vigil.Core;
+using Vigil.Storage;
 
 namespace Vigil.Replica;
 
@@ -37,7 +38,7 @@ internal sealed record MemoryPlan(long HeapBytes)
     /// <summary>The most memory of deleted and compacted keys that doesn't count toward the store's share.</summary>
     public long ExemptBytes => HeapBytes / 8;
 
-    /// <summary>The bytes of writes that are admitted between two measurements of the store.</summary>
+    /// <summary>The size of a batch of events, and of the writes between two measurements of the store.</summary>
     public long UnmeasuredBytes => HeapBytes / 1024;
 
     /// <summary>The share of requests, from before their bodies are read until their calls end.</summary>
@@ -91,14 +92,11 @@ internal sealed record MemoryPlan(long HeapBytes)
     /// <summary>The number of unacknowledged messages that fit into a follower's share, with large entries.</summary>
     public int MaxInflightAppends => (int)Math.Clamp(PeerEntryBytes / (2 * AppendBytes), 2, 256);
 
-    /// <summary>The limit on uncommitted entries, and on the entries that wait for a snapshot to be saved.</summary>
+    /// <summary>The limit on each kind of entries in memory: uncommitted, since the last snapshot, and before it.</summary>
     public long BacklogBytes => HeapBytes / 32;
 
     /// <summary>The limit on the entries that a leader keeps for a follower that is behind.</summary>
     public long CatchUpBytes => HeapBytes / 8;
-
-    /// <summary>The limit on the entries before the latest snapshot that a member loads when it starts.</summary>
-    public long CoveredBytes => HeapBytes / 32;
 
     /// <summary>The size of the largest response.</summary>
     public long AnswerBytes => HeapBytes / 3;
@@ -108,9 +106,6 @@ internal sealed record MemoryPlan(long HeapBytes)
 
     /// <summary>The share of larger responses. It is separate, so that they don't delay the other responses.</summary>
     public long LargeResponseBytes => HeapBytes / 16;
-
-    /// <summary>The share of the events, snapshots and pages that an embedded store's enumerators hold.</summary>
-    public long HeldBytes => HeapBytes / 16 * 3;
 
     /// <summary>The share of the connections.</summary>
     public long ConnectionBytes => RealHeapBytes / 16 * 3;
@@ -141,29 +136,50 @@ internal sealed record MemoryPlan(long HeapBytes)
     /// <summary>The heap of a process with a memory budget: the rest is for code, stacks and the GC's tables.</summary>
     public static long HeapOf(long budgetBytes) => Math.Max(budgetBytes - (128 << 20), budgetBytes / 3 * 2);
 
+    /// <summary>The part of a heap that data can fill. The rest is for writes and the garbage collector.</summary>
+    public static long UsableOf(long heapBytes) => heapBytes / 8 * 7;
+
+    /// <summary>The share of all embedded stores of a process whose application has data of its own.</summary>
+    public long StoreBytesBeside(long hostBytes) => Math.Min(StoreBytes, (HeapBytes - hostBytes) / 3 * 2);
+
     /// <summary>Lowers the heap to what a memory budget allows; 0 or less for no budget.</summary>
     public MemoryPlan Within(long budgetBytes) =>
         budgetBytes > 0 && HeapOf(budgetBytes) < HeapBytes ? this with { HeapBytes = HeapOf(budgetBytes) } : this;
 
     /// <summary>Lowers the limits of a server's store to what fits.</summary>
-    public StoreOptions Limit(StoreOptions store) => LimitEmbedded(store) with
+    public StoreOptions Limit(StoreOptions store) => store with
     {
         AnswerBytesMax = Math.Min(AnswerBytes, int.MaxValue),
-        RevisionBytesMax = long.MaxValue,
+        BatchBytesMax = UnmeasuredBytes,
+        NotifiedBytesMax = LargeResponseBytes,
+        BufferBytesMax = (int)Math.Min(store.BufferBytesMax, HeapBytes / 64),
+        BuffersBytesMax = Math.Min(store.BuffersBytesMax, HeapBytes / 8),
         WatchersBytesMax = WatchBytes,
     };
 
-    /// <summary>Lowers the limits of an embedded store to what fits.</summary>
-    public StoreOptions LimitEmbedded(StoreOptions store) => store with
+    /// <summary>Lowers the limits of an embedded store, whose <see cref="HeapBudget"/> admits results.</summary>
+    public StoreOptions LimitEmbedded(StoreOptions store, DiskSpace? disk)
     {
-        AnswerBytesMax = AnswerBytes,
-        BatchBytesMax = HeapBytes / 1024,
-        RevisionBytesMax = Math.Min(HeapBytes / 8, int.MaxValue),
-        NotifiedBytesMax = HeapBytes / 16,
-        BufferBytesMax = (int)Math.Min(store.BufferBytesMax, HeapBytes / 64),
-        BuffersBytesMax = Math.Min(store.BuffersBytesMax, HeapBytes / 8),
+        // A segment must have a size that can be rewritten when the memory or the disk is nearly full.
+        var (scale, stepBytes) = (store.Scale, Math.Min(BacklogBytes, disk?.StepBytes ?? long.MaxValue));
+        return Limit(store) with
+        {
+            AnswerBytesMax = HeapBytes,
+            WatchersBytesMax = Math.Max(StoreBytes, WatchBytes),
+            Scale = scale with
+            {
+                SegmentBytes = (int)Math.Min(scale.SegmentBytes, 2 * stepBytes),
+                MergedBytes = (int)Math.Min(scale.MergedBytes, stepBytes),
+                GarbageBytes = (int)Math.Min(scale.GarbageBytes, stepBytes / 4),
+            },
+        };
+    }
 
-        // An embedded store needs no shares for requests and streams, but each of its watches has its own stream.
-        WatchersBytesMax = 2 * WatchBytes,
+    /// <summary>Lowers the limits on the entries in memory to what fits.</summary>
+    public NodeOptions Limit(NodeOptions node) => node with
+    {
+        SnapshotAfterBytes = Math.Min(node.SnapshotAfterBytes, BacklogBytes),
+        KeepBytes = Math.Min(node.KeepBytes, BacklogBytes),
+        MaxCatchUpBytes = Math.Min(node.MaxCatchUpBytes, CatchUpBytes),
     };
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Grpc.Core;
 using Vigil.Core;
 using Vigil.Seams;
@@ -8,11 +7,14 @@ namespace Vigil.Replica;
 /// <summary>The reservations for the responses of one call. Not thread-safe.</summary>
 /// <remarks>A call never waits while it holds memory for responses, so calls can't deadlock each other.</remarks>
 /// <param name="account">The shares.</param>
-/// <param name="context">The call of a client; null for a call of an embedded store.</param>
-internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext? context) : IResponseMemory, IDisposable
+/// <param name="context">The call of a client.</param>
+internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext context) : IResponseMemory, IDisposable
 {
     /// <summary>How often the heap is measured for a response that exceeds its share.</summary>
     private const int HeapChecks = 5;
+
+    /// <summary>How many times their size pairs take if they aren't pinned: the pairs, and their encoding.</summary>
+    private const int Copies = 2;
 
     private List<MemoryShare.Reservation>? _reservations;
     private List<IDisposable>? _keptFiles;
@@ -27,12 +29,6 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext? c
     /// <summary>The time after which a wait for memory fails.</summary>
     public TimeSpan MaxWait { get; init; } = MemoryShare.MaxWait;
 
-    /// <summary>The share to reserve from; null for the shares of the responses.</summary>
-    public MemoryShare? Share { get; init; }
-
-    /// <summary>The size up to which a response needs no reservation.</summary>
-    public long SmallBytes { get; init; } = account.Plan.SmallResponseBytes;
-
     /// <summary>What the caller can do about a response that doesn't fit.</summary>
     public string Remedy { get; init; } = "request fewer keys at a time";
 
@@ -40,7 +36,7 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext? c
     public ReadPins? Pins { get; init; }
 
     /// <inheritdoc cref="ICallTransport.Output"/>
-    public IMessageOutput? Output => IsMetered(context) ? account.TransportOf(context)?.Output : null;
+    public IMessageOutput? Output => IsMetered ? account.TransportOf(context)?.Output : null;
 
     /// <summary>The size of the pairs that were requested since the last release.</summary>
     public long RequestedBytes => _requestedCost / Copies;
@@ -51,13 +47,10 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext? c
     /// <inheritdoc/>
     public bool CanPin => Pins is not null && FindTransport() is { IsPaced: true };
 
-    /// <inheritdoc/>
-    public bool MayBeKept => context is null;
+    /// <remarks>Locks and elections read single keys through the KV service, in calls that may never end.</remarks>
+    private bool IsMetered => context.Method.StartsWith("/etcdserverpb.", StringComparison.Ordinal);
 
-    /// <summary>How many times their size pairs take if they aren't pinned: the pairs, and any encoding.</summary>
-    private int Copies => context is null ? 1 : 2;
-
-    private long SmallCost => Copies * SmallBytes;
+    private long SmallCost => Copies * account.Plan.SmallResponseBytes;
 
     /// <inheritdoc/>
     public bool TryReserve(long bytes) => TryCover(Copies * bytes);
@@ -96,7 +89,7 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext? c
         var reused = Math.Min(cost, _searchCost);
         (_requestedCost, _searchCost) = (_requestedCost + cost - reused, _searchCost - reused);
         var isCovered = _requestedCost <= Math.Max(_reservedCost, SmallCost);
-        if (IsBusy || isCovered || (context is not null && FindTransport() is null))
+        if (IsBusy || isCovered || FindTransport() is null)
         {
             return !IsBusy;
         }
@@ -160,7 +153,6 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext? c
 
     /// <summary>Reads the pairs of a command's result, and waits for memory if necessary.</summary>
     /// <exception cref="RpcException">The pairs don't fit. The status says if the command has written.</exception>
-    /// <exception cref="IOException">The command of an embedded store has written, and the pairs don't fit.</exception>
     public async ValueTask<CommandResult> ReadAsync(CommandResult result, CancellationToken cancellationToken)
     {
         while (true)
@@ -193,14 +185,9 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext? c
     /// <inheritdoc/>
     void IDisposable.Dispose() => Release();
 
-    /// <remarks>Locks and elections read single keys through the KV service, in calls that may never end.</remarks>
-    private static bool IsMetered([NotNullWhen(true)] ServerCallContext? call) =>
-        call?.Method.StartsWith("/etcdserverpb.", StringComparison.Ordinal) == true;
-
     /// <remarks>Callers take <see cref="StatusCode.ResourceExhausted"/> to mean that nothing was written.</remarks>
-    private Exception LostResponse(string cause) => context is null
-        ? new IOException($"The result of the write doesn't fit in memory: {cause}.")
-        : new RpcException(new Status(StatusCode.Unknown, WireBinding.OutOfMemoryFor(cause).Detail));
+    private static RpcException LostResponse(string cause) =>
+        new(new Status(StatusCode.Unknown, WireBinding.OutOfMemoryFor(cause).Detail));
 
     /// <summary>A stalled client must not keep the disk space of compacted values. Any thread may call this.</summary>
     private void AbortIfStalled()
@@ -232,8 +219,7 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext? c
 
     private async Task<bool> WaitForHeapAsync(long bytes, CancellationToken cancellationToken)
     {
-        // A client must not be able to force collections, but a program can have them for its own results.
-        for (var check = 1; account.Free?.HasRoomFor(bytes, isUrgent: context is null) == false; check++)
+        for (var check = 1; account.Free?.HasRoomFor(bytes) == false; check++)
         {
             if (check == HeapChecks)
             {
@@ -253,11 +239,11 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext? c
     }
 
     private MemoryShare ShareFor(long cost) =>
-        Share ?? (cost <= account.Plan.ResponseBytes / 4 ? account.Responses : account.LargeResponses);
+        cost <= account.Plan.ResponseBytes / 4 ? account.Responses : account.LargeResponses;
 
     private ICallTransport? FindTransport()
     {
-        if (_transport is null && IsMetered(context))
+        if (_transport is null && IsMetered)
         {
             _transport = account.TransportOf(context);
             _transport?.DisposeWhenSent(this);

@@ -1,4 +1,5 @@
 using Vigil.Core;
+using static Vigil.Replica.ByteCount;
 
 namespace Vigil.Replica;
 
@@ -39,6 +40,16 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
 
     /// <summary>The bytes that may be admitted before the next measurement.</summary>
     private long _unmeasuredBytes;
+    private LinkedListNode<HeapBudget.Tenant>? _tenant;
+
+    /// <summary>The result of the last measurement.</summary>
+    private StoreRoom _room = new(plan.StoreBytes);
+
+    /// <summary>The budget that this store shares with its process; null if the heap is its own.</summary>
+    public HeapBudget? Shared { get; init; }
+
+    /// <summary>Begins to free the buffers, without waiting. Any store can call it, and may hold its lock.</summary>
+    public Action? ReleaseBuffers { get; set; }
 
     /// <summary>The heap that must have room for the admitted writes; null if the heap is not measured.</summary>
     public IHeap? Heap { get; init; }
@@ -46,10 +57,27 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
     /// <summary>The memory that the store holds or has set aside, without the writes in progress.</summary>
     public long UsedBytes => Measure(store.Segments.Measure());
 
-    /// <summary>Checks the stored values that a write compares or keeps. Every member reads them to apply it.</summary>
-    /// <returns>The bytes of the values that the write keeps, and therefore writes again.</returns>
-    /// <exception cref="InsufficientMemoryException">They exceed a limit.</exception>
-    public long CheckOperands(Op write)
+    /// <summary>Measures the store for the shared budget.</summary>
+    public void Report()
+    {
+        lock (_gate)
+        {
+            Report(store.Segments.Measure(), writeBytes: 0);
+        }
+    }
+
+    /// <summary>Returns the store's part of the shared budget.</summary>
+    public void Close()
+    {
+        lock (_gate)
+        {
+            Shared?.Remove(_tenant ??= Shared.Add(this));
+        }
+    }
+
+    /// <summary>Checks the stored values that a write compares. Every member reads them to apply it.</summary>
+    /// <exception cref="InsufficientMemoryException">They exceed the limit.</exception>
+    public void CheckComparisons(Op write)
     {
         var maxCompared = Math.Min(ComparedBytesMax, store.Options.AnswerBytesMax);
         if (write is TxnOp txn && !store.Costs.ComparesAtMost(txn, maxCompared))
@@ -58,7 +86,14 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
                 $"the transaction compares more than {maxCompared} bytes of values, which is the limit for a"
                 + " transaction that writes; compare revisions, or fewer keys");
         }
+    }
 
+    /// <summary>Also checks the values that a write keeps, because the other members have no say in it.</summary>
+    /// <returns>The bytes of the values that the write keeps, and therefore writes again.</returns>
+    /// <inheritdoc cref="CheckComparisons" path="/exception"/>
+    public long CheckOperands(Op write)
+    {
+        CheckComparisons(write);
         var kept = store.Costs.CountKeptBytes(write);
         var maxKept = Math.Max(SmallKeptBytes, store.Options.AnswerBytesMax / 8);
         return kept <= maxKept
@@ -97,7 +132,12 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
                     return shortage;
                 }
 
-                _unmeasuredBytes = plan.UnmeasuredBytes;
+                if (_room.AwaitsFlush && !isWaiting)
+                {
+                    return new MemoryShortage(IsFull: false, "The buffers of the stores are full.");
+                }
+
+                _unmeasuredBytes = plan.UnmeasuredBytes / _room.Stores;
             }
 
             _pending = (_pending.Growth + added, _pending.Calls + call);
@@ -137,11 +177,14 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
     }
 
     /// <summary>Whether the store uses at most a number of tenths of its memory.</summary>
-    public bool UsesAtMost(int tenths) =>
-        CountAgainst(plan.StoreBytes / 10 * tenths, UsedBytes) <= plan.StoreBytes / 10 * tenths;
-
-    /// <summary>Formats a number of bytes for a message.</summary>
-    public static string Format(long bytes) => FormattableString.Invariant($"{bytes / 1048576.0:0.#} MiB");
+    public bool UsesAtMost(int tenths)
+    {
+        lock (_gate)
+        {
+            var maxBytes = _room.StoreBytes / 10 * tenths;
+            return CountAgainst(maxBytes, UsedBytes) <= maxBytes;
+        }
+    }
 
     private static bool HasRangeDelete(Op op) => op is DeleteRangeOp { Range.IsSingle: false }
         || (op is TxnOp txn && (txn.Success.Any(HasRangeDelete) || txn.Failure.Any(HasRangeDelete)));
@@ -156,7 +199,7 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
         }
 
         var now = store.Segments.Measure();
-        var room = Math.Max(plan.BacklogBytes, (plan.HeapBytes / 8 * 7) - HeldBytes(now));
+        var room = Math.Max(plan.BacklogBytes, MemoryPlan.UsableOf(plan.HeapBytes) - HeldBytes(now));
         var maxKeys = now.CountTombstonesWithin(room, store.Scale);
         return maxKeys < now.Live.Count && CountRangeDeletes(request) is var keys && keys > maxKeys
             ? new MemoryShortage(
@@ -183,18 +226,20 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
     private MemoryShortage? FindShortage(long added, long writeBytes, long otherCallBytes)
     {
         var now = store.Segments.Measure();
-
-        // The WAL entries in memory mirror the unflushed segments.
-        var unflushed = store.IsLogged ? now.SegmentMemoryBytes + now.UnflushedBytes : 0;
+        Report(now, writeBytes);
+        var (maxBytes, unflushed) = (_room.StoreBytes, UnflushedBytes(now) + _room.OtherCallBytes);
 
         // Near the limit, the count also decides the room. A small write must not be counted worse than a large one.
-        var ampleBytes = plan.StoreBytes - unflushed - (2 * (otherCallBytes + writeBytes));
+        var ampleBytes = maxBytes - unflushed - (2 * (otherCallBytes + writeBytes));
         var needed = CountAgainst(ampleBytes, Measure(now) + _pending.Growth + added);
-        if (added > 0 && needed > plan.StoreBytes)
+        if (added > 0 && needed > maxBytes)
         {
+            var others = maxBytes == plan.StoreBytes
+                ? ""
+                : $" Other stores use {Format(_room.OtherStoreBytes)}, and the application {Format(_room.HostBytes)}.";
             return new MemoryShortage(
                 IsFull: true,
-                $"The store would need {Format(needed)} of memory, and may use {Format(plan.StoreBytes)}. Give the"
+                $"The store would need {Format(needed)} of memory, and may use {Format(maxBytes)}.{others} Give the"
                 + " process more memory, or shrink the store.");
         }
 
@@ -214,10 +259,23 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
             EndsWithFlush = otherCallBytes + writeBytes <= RoomBeside(needed),
         };
 
-        // Several writes take at most half of the free part. The rest is for the garbage of their copies.
-        long RoomBeside(long usedBytes) =>
-            plan.WriteBytes + (Math.Max(0, plan.StoreBytes - usedBytes) / (otherCallBytes == 0 ? 1 : 2));
+        long RoomBeside(long usedBytes) => plan.WriteBytes + Math.Max(0, maxBytes - usedBytes);
     }
+
+    private void Report(StoreFootprint now, long writeBytes)
+    {
+        if (Shared is not null)
+        {
+            var (watches, events) = store.MeasureWatches();
+            var calls = _pending.Calls + _waitingBytes + writeBytes;
+            var use = new StoreUse(
+                HeldBytes(now), Measure(now) + _pending.Growth, UnflushedBytes(now) + events, calls, watches);
+            _room = Shared.Report(_tenant ??= Shared.Add(this), use);
+        }
+    }
+
+    /// <remarks>The WAL entries in memory mirror the unflushed segments.</remarks>
+    private long UnflushedBytes(StoreFootprint now) => store.IsLogged ? now.SegmentMemoryBytes + now.UnflushedBytes : 0;
 
     /// <summary>The part of the used memory that counts against a limit.</summary>
     /// <remarks>

@@ -9,7 +9,7 @@ namespace Vigil.Replica;
 /// <remarks>The entries keep their reservations, so the backpressure reaches the clients.</remarks>
 /// <param name="raft">Has the log.</param>
 /// <param name="snapshots">Frees the log.</param>
-/// <param name="maxBytes">See <see cref="MemoryPlan.BacklogBytes"/>.</param>
+/// <param name="maxBytes">The limit on uncommitted entries, and on the entries that wait for a snapshot.</param>
 internal sealed class LogBacklog(RaftNode raft, SnapshotSaver snapshots, long maxBytes)
 {
     private readonly Queue<INodeMail> _held = new();

@@ -113,14 +113,6 @@ internal sealed record NodeOptions
     /// <remarks>The WAL then grows with the store, up to <see cref="SnapshotAfterBytes"/>. Null to disable.</remarks>
     public long? MinSnapshotBytes { get; init; }
 
-    /// <summary>Lowers the limits on the entries in memory to what fits.</summary>
-    public NodeOptions Within(MemoryPlan memory) => this with
-    {
-        SnapshotAfterBytes = Math.Min(SnapshotAfterBytes, memory.BacklogBytes),
-        KeepBytes = Math.Min(KeepBytes, memory.BacklogBytes),
-        MaxCatchUpBytes = Math.Min(MaxCatchUpBytes, memory.CatchUpBytes),
-    };
-
     /// <summary>Lowers the limits on the WAL to what suits a disk.</summary>
     public NodeOptions Within(DiskSpace? disk) => disk is null ? this : this with
     {

@@ -92,7 +92,7 @@ internal sealed partial class VigilMember(
         if (set.DataDir is not null)
         {
             Durable = await DurableMember.OpenAsync(
-                set, memory.Plan.CoveredBytes, time, entropy, observer, LogRefusal, LogForged,
+                set, memory.Plan.BacklogBytes, time, entropy, observer, LogRefusal, LogForged,
                 new TlsRefusals(_logger, time).Add, cancellationToken);
             foreach (var warning in Durable.Warnings)
             {

@@ -102,4 +102,7 @@ public sealed record VigilServerOptions
 
     /// <summary>The URLs to listen on. The default applies late, because binding appends to a list.</summary>
     internal IReadOnlyList<string> ClientUrls => ListenClientUrls is [] ? ["http://127.0.0.1:2379"] : ListenClientUrls;
+
+    /// <summary>Whether nothing else runs in the process, so that the server may force garbage collections.</summary>
+    internal bool OwnsProcess { get; init; }
 }

@@ -135,7 +135,9 @@ public static class VigilServices
     {
         var time = services.GetRequiredService<TimeProvider>();
         var reporter = services.GetRequiredService<MemoryReporter>();
-        return new MemoryAccount(services.GetRequiredService<MemoryPlan>(), time, reporter.Report, new LiveHeap(time))
+        var ownsProcess = services.GetRequiredService<IOptions<VigilServerOptions>>().Value.OwnsProcess;
+        IHeap heap = ownsProcess ? new OwnedHeap(time) : new HostHeap();
+        return new MemoryAccount(services.GetRequiredService<MemoryPlan>(), time, reporter.Report, heap)
         {
             TransportOf = static call =>
                 (call is HttpCall json ? json.Http : call.GetHttpContext()).Features.Get<HttpTransport>(),

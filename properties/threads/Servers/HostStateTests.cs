@@ -25,8 +25,8 @@ public sealed class HostStateTests
 
     [Simulated(Executions = 100)]
     public Task Collections_of_the_heap_do_not_overlap() => Concurrently
-        .Test(() => new LiveHeap(new SteppedClock()))
-        .Operation(heap => heap.Collect())
+        .Test(() => new OwnedHeap(new SteppedClock()))
+        .Operation(heap => heap.MeasureLiveBytes())
         .Operation(heap => heap.KeepRoom())
         .WithMaxCalls(before: 0, perThread: 1, after: 0)
         .WithoutValues()

@@ -73,10 +73,7 @@ public sealed class MemoryTests
     {
         public long UsedBytes => int.MaxValue;
 
-        public void Collect(bool isUrgent)
-        {
-            // There is no garbage.
-        }
+        public long MeasureLiveBytes() => UsedBytes;
 
         public void KeepRoom(long bytes)
         {

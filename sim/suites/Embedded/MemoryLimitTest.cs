@@ -94,6 +94,6 @@ internal sealed class MemoryLimitTest
         var accepted = Task.WhenAll(reads.SkipLast(1));
         await Task.WhenAny(accepted);
         _world.Check(accepted.IsCanceled, "A watch that was accepted has not ended with its cancellation.");
-        _world.Check(_store.App.Member.Store.WatchersBytes == 0, "Watches that have ended still take memory.");
+        _world.Check(_store.App.Member.Store.MeasureWatches() == (0, 0), "Watches that have ended still take memory.");
     }
 }

@@ -196,7 +196,7 @@ internal sealed class SmallCluster
             ("a value file", store.Pins.FindKeptFiles().Count > 0),
             ("compacted history", store.IsHistoryHeld),
             ("a watch stream", store.ReadStats().Streams > 0),
-            ("the memory of a watch", store.WatchersBytes > 0),
+            ("the memory of a watch", store.MeasureWatches().WatcherBytes > 0),
             ("a request", assembly.Node?.Unanswered is not (null or (0, 0))),
         }
         where held.IsHeld

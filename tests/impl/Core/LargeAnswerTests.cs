@@ -24,7 +24,7 @@ public sealed class LargeAnswerTests
     };
 
     private readonly WatchableStore _store = new(
-        new StoreOptions { AnswerBytesMax = Keys * ValueBytes / 2, RevisionBytesMax = Keys * ValueBytes / 2 });
+        new StoreOptions { AnswerBytesMax = Keys * ValueBytes / 2 });
 
     public LargeAnswerTests()
     {

@@ -114,7 +114,7 @@ public sealed class MaintenanceTests : IDisposable
     [Fact]
     public async Task A_store_above_its_memory_limit_rejects_a_delete_that_it_could_not_replay()
     {
-        var engine = StoreEngine.CreateInMemory(new(), RealEnvironment.Instance with { HeapBytes = 400_000 });
+        var engine = StoreEngine.CreateInMemory(new(), RealEnvironment.Instance with { Heap = new(new(400_000)) });
         await using var store = new VigilStore(engine);
         for (var i = 0; i < 5000; i++)
         {

@@ -45,8 +45,8 @@ public sealed class ClientStateSizeTests
         {
         }
 
-        Assert.InRange(store.WatchersBytes, Limit - 10_000, Limit + 10_000);
-        return (store, store.WatchersBytes);
+        Assert.InRange(store.MeasureWatches().WatcherBytes, Limit - 10_000, Limit + 10_000);
+        return (store, store.MeasureWatches().WatcherBytes);
 
         KeyRange RangeOf(int number)
         {
@@ -71,13 +71,13 @@ public sealed class ClientStateSizeTests
         }
 
         Assert.False(stalled.IsOverrun(maxUnread: int.MaxValue));
-        return (store, store.WatchersBytes);
+        return (store, store.MeasureWatches().WatcherBytes);
     });
 
     [Fact]
     public async Task An_embedded_watch_that_does_not_fit_throws_NoSpace()
     {
-        var engine = StoreEngine.CreateInMemory(new(), RealEnvironment.Instance with { HeapBytes = 8L * Limit });
+        var engine = StoreEngine.CreateInMemory(new(), RealEnvironment.Instance with { Heap = new(new(8L * Limit)) });
         await using var store = new VigilStore(engine);
         using var ending = new CancellationTokenSource();
         var watches = new List<Task<Event>>();
@@ -93,7 +93,7 @@ public sealed class ClientStateSizeTests
         Assert.Equal("v", (await watches[0]).Kv.Value);
         await ending.CancelAsync();
         await Assert.ThrowsAnyAsync<Exception>(() => Task.WhenAll(watches));
-        Assert.Equal(0, engine.Store.WatchersBytes);
+        Assert.Equal(0, engine.Store.MeasureWatches().WatcherBytes);
     }
 
     [Theory]

@@ -125,7 +125,11 @@ public sealed class MemoryShareTests
 
         public long UsedBytes => LiveBytes + GarbageBytes;
 
-        public void Collect(bool isUrgent) => GarbageBytes = 0;
+        public long MeasureLiveBytes()
+        {
+            GarbageBytes = 0;
+            return LiveBytes;
+        }
 
         public void KeepRoom(long bytes) => throw new NotSupportedException("A share doesn't call this method.");
     }

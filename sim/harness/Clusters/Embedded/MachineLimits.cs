@@ -30,7 +30,7 @@ internal sealed record MachineLimits(long HeapBytes, long DiskBytes)
     /// <summary>Lets the store measure the limits, as it does in production.</summary>
     public StoreEnvironment Apply(StoreEnvironment environment, DiskImage disk) => environment with
     {
-        HeapBytes = HeapBytes,
+        Heap = new(new(HeapBytes)),
         Storage = environment.Storage with
         {
             ReadDisk = () => (Math.Max(0, (disk.Faults.CapacityBytes ?? DiskBytes) - disk.UsedBytes), DiskBytes),

@@ -438,7 +438,7 @@ internal sealed class MemberHost : ServerHost
             var options = _plan.Storage with
             {
                 StateReader = MemberSnapshotReader.Create,
-                CoveredBytesMax = _plan.Memory?.CoveredBytes ?? long.MaxValue,
+                CoveredBytesMax = _plan.Memory?.BacklogBytes ?? long.MaxValue,
             };
             var (opened, recovered) = await LogOpener.OpenAsync(disk, StorageIdentity, options);
             if (ForcesNewCluster)

@@ -12,10 +12,7 @@ internal sealed class ModeledHeap(long heapBytes, bool isFull) : IHeap
     public long UsedBytes => isFull ? heapBytes : (heapBytes / 8) + (Account?.UsedBytes ?? 0);
 
     /// <inheritdoc/>
-    public void Collect(bool isUrgent)
-    {
-        // The model has no garbage.
-    }
+    public long MeasureLiveBytes() => UsedBytes;
 
     /// <inheritdoc/>
     public void KeepRoom(long bytes)

@@ -1,8 +1,8 @@
 namespace Vigil.Replica.Hosting;
 
-/// <summary>The heap of this process. Thread-safe.</summary>
+/// <summary>The heap of <c>vigil serve</c>, which may pause its process to collect garbage. Thread-safe.</summary>
 /// <param name="time">The clock; only monotonic time matters.</param>
-internal sealed class LiveHeap(TimeProvider time) : IHeap
+internal sealed class OwnedHeap(TimeProvider time) : IHeap
 {
     /// <summary>The pause after a forced collection, in times its duration: they take a tenth at most.</summary>
     private const int PauseFactor = 9;
@@ -20,18 +20,21 @@ internal sealed class LiveHeap(TimeProvider time) : IHeap
     public long UsedBytes => GC.GetTotalMemory(forceFullCollection: false);
 
     /// <inheritdoc/>
-    public void Collect(bool isUrgent = false)
+    /// <remarks>It counts the garbage if the last collection was too recent.</remarks>
+    public long MeasureLiveBytes()
     {
         lock (_lock)
         {
             var begin = time.GetTimestamp();
-            if (isUrgent || begin >= _nextCollection)
+            if (begin >= _nextCollection)
             {
                 GC.Collect();
                 var end = time.GetTimestamp();
                 _nextCollection = end + (PauseFactor * (end - begin));
             }
         }
+
+        return UsedBytes;
     }
 
     /// <inheritdoc/>
