@@ -62,8 +62,11 @@ public sealed class ReplacedEtcdTests
     {
         using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(2));
         var token = timeout.Token;
-        await using var fleet = await Fleet.StartAsync(
-            FleetOptions.Temporary(ServerProgram.Etcd(Tool.PathOf(program)), members: 1), token);
+
+        // On etcd 3.4.23, only periodic progress advances a position.
+        var etcd = ServerProgram.Etcd(Tool.PathOf(program))
+            .WithSettings(new Dictionary<Setting, int> { [Setting.ProgressMs] = 200 });
+        await using var fleet = await Fleet.StartAsync(FleetOptions.Temporary(etcd, members: 1), token);
         await using var client = VigilChannel.Connect(fleet.Urls[0]);
         string[] prefixes = ["kept/", "put/", "deleted/"];
         var cursors = new MemoryCursorStore();
@@ -71,8 +74,7 @@ public sealed class ReplacedEtcdTests
         await WriteAsync(changes: false);
         foreach (var prefix in prefixes)
         {
-            var watch = client.Watch(OptionsOf(prefix), token);
-            await watch.RequestProgressAsync();
+            var watch = client.Watch(OptionsOf(prefix) with { ProgressNotify = true }, token);
             await cursors.SaveAsync(prefix, (await watch.FirstAsync(token)).Position!, token);
         }
 

@@ -17,6 +17,11 @@ public sealed class DrawnFieldsTests
         $"{nameof(WorldOptions)}.{nameof(WorldOptions.HasShortTicks)}",
         $"{nameof(WorldOptions)}.{nameof(WorldOptions.Embedding)}",
         $"{nameof(WorldOptions)}.{nameof(WorldOptions.IsStandalone)}",
+
+        // The three properties draw these, and require each pair of their features.
+        $"{nameof(WorldOptions)}.{nameof(WorldOptions.TokenTtlMs)}",
+        $"{nameof(WorldOptions)}.{nameof(WorldOptions.OverlappingSteps)}",
+        $"{nameof(WorldOptions)}.{nameof(WorldOptions.Etcd)}",
     ];
 
     [Fact]
