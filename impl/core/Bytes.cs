@@ -52,7 +52,8 @@ public readonly struct Bytes : IEquatable<Bytes>, IComparable<Bytes>
     }
 
     /// <summary>Creates a byte string from a copy of <paramref name="content"/>.</summary>
-    public static Bytes Copy(ReadOnlySpan<byte> content) => content.IsEmpty ? default : Wrap(content.ToArray());
+    public static Bytes Copy(ReadOnlySpan<byte> content) =>
+        content.IsEmpty ? default : Wrap(LargeAllocation.Insist(content, static content => content.ToArray()));
 
     /// <summary>
     /// References a part of an array that is no longer modified, if the part is most of it; otherwise copies it.

@@ -65,6 +65,9 @@ public sealed class Event
     /// <summary>The memory that the event takes while it is referenced, in bytes, including object overhead.</summary>
     internal int SizeBytes { get; }
 
+    /// <summary>The number of watchers' buffers that hold the event. Guarded by the store's lock.</summary>
+    internal int Buffers { get; set; }
+
     /// <summary>The previous pair if it must be read when the event is delivered; otherwise null.</summary>
     internal DeferredPair? DeferredPrevious { get; private init; }
 

@@ -29,7 +29,7 @@ public sealed record StoreOptions
     /// <remarks>
     /// <para>
     /// The default is 256 MiB, and the minimum is 1. The events of a single revision can exceed the limit. An event
-    /// counts once for each watcher that buffers it.
+    /// that several watchers share counts once, plus 160 bytes for each further watcher.
     /// </para>
     /// <para>
     /// When the buffers exceed the limit, the store evicts the least recently read buffers. Their watchers read the

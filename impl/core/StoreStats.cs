@@ -13,7 +13,7 @@ namespace Vigil.Core;
 /// The number of buffered events that have not been read yet. An event counts once for each watcher.
 /// </param>
 /// <param name="BufferedBytes">
-/// The size of the buffered events, in bytes. An event counts once for each watcher.
+/// The size of the buffered events, in bytes, as <see cref="StoreOptions.BuffersBytesMax"/> counts it.
 /// </param>
 public sealed record StoreStats(
     long Revision,

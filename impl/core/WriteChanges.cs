@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Vigil.Seams;
 using KeyChange = Vigil.Core.RevisionIndex.KeyChange;
 
 namespace Vigil.Core;
@@ -23,7 +24,7 @@ internal sealed class WriteChanges(KeyTable table)
     public ReadOnlySpan<KeyChange> Keys => CollectionsMarshal.AsSpan(_keys);
 
     /// <summary>Makes room for further changes, so that a large delete needs no spare capacity.</summary>
-    public void Expect(int count) => _keys.EnsureCapacity(_keys.Count + count);
+    public void Expect(int count) => LargeAllocation.Reserve(_keys, count);
 
     public void Add(KeyIndex index, KeyValue kv)
     {

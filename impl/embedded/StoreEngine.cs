@@ -249,7 +249,7 @@ internal sealed class StoreEngine : IAsyncDisposable
     {
         ThrowIfEnded(cancellationToken);
         ThrowIfReadOnly();
-        var (growth, isReserved) = (Growth.Of(command, Store), false);
+        var (growth, isReserved, isApplied) = (Growth.Of(command, Store), false, false);
         try
         {
             if (command is WriteCommand write)
@@ -262,10 +262,11 @@ internal sealed class StoreEngine : IAsyncDisposable
             using var share = await Member.Memory.ReserveProposalAsync(
                 growth.RequestBytes, Timeout.InfiniteTimeSpan, cancellationToken);
             var result = await Member.Cluster.ProposeAsync(command, AuthInfo.Root, cancellationToken);
+            isApplied = true;
             result = result.Value is UnreadAnswer ? await Memory.ReadAsync(result, cancellationToken) : result;
             return result.As<T>().Value;
         }
-        catch (InsufficientMemoryException e) when (!isReserved)
+        catch (InsufficientMemoryException e) when (!isApplied)
         {
             throw StoreMemory.Reject(e);
         }

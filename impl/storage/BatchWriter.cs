@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Vigil.Raft;
+using Vigil.Seams;
 
 namespace Vigil.Storage;
 
@@ -83,7 +84,9 @@ internal sealed class BatchWriter(StorageScale scale)
                 2L * _buffer.Length, padded <= scale.KeptBytes ? scale.KeptBytes : 2L * scale.BatchBytes);
             var size = (int)Math.Min(Array.MaxLength, Math.Max(padded, doubled));
             _kept ??= size > scale.KeptBytes ? _buffer : null;
-            Array.Resize(ref _buffer, size);
+            var larger = LargeAllocation.NewArray<byte>(size);
+            _buffer.CopyTo(larger, 0);
+            _buffer = larger;
         }
     }
 }

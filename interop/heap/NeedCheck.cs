@@ -19,7 +19,11 @@ internal sealed class NeedCheck(HeapCase test, VigilStore store, RequestDraws dr
     /// <summary>A write is in its request, an encoder, its WAL entry, the WAL's buffer and a segment.</summary>
     private const int WriteCopies = 5;
 
+    /// <summary>The copy of a lease in a snapshot, without which a store couldn't open again.</summary>
+    private const int SavedLeaseBytes = 100;
+
     private long _largestResult;
+    private long _leases;
 
     /// <summary>The bytes that are in use, apart from garbage. It pauses the process.</summary>
     public static long MeasureLiveBytes() => GC.GetTotalMemory(forceFullCollection: true);
@@ -34,9 +38,15 @@ internal sealed class NeedCheck(HeapCase test, VigilStore store, RequestDraws dr
     public async Task NoteGrowthAsync() =>
         _largestResult = Math.Max(_largestResult, await OfReadAsync(KeyRange.Prefix(RequestDraws.Prefix)));
 
-    public async Task<long> OfWriteAsync(long requestBytes) => (WriteCopies * requestBytes) + await SumAsync(
-        KeyRange.Prefix(RequestDraws.Prefix),
-        static batch => TombstoneBytes + (batch.KeyBytes <= CopiedKeyBytes ? batch.KeyBytes : 0));
+    public void CountLeases(int granted) => Interlocked.Add(ref _leases, granted);
+
+    public async Task<long> OfWriteAsync(long requestBytes)
+    {
+        var tombstoneBytes = await SumAsync(
+            KeyRange.Prefix(RequestDraws.Prefix),
+            static batch => TombstoneBytes + (batch.KeyBytes <= CopiedKeyBytes ? batch.KeyBytes : 0));
+        return (WriteCopies * requestBytes) + tombstoneBytes + (SavedLeaseBytes * Interlocked.Read(ref _leases));
+    }
 
     /// <summary>The need of a request. Call it before the request can delete its keys.</summary>
     public async Task<long> OfAsync(Op op)

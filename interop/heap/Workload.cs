@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using Vigil.Core;
 using Vigil.Embedded;
+using Vigil.Seams;
 
 namespace Vigil.Interop.Heap;
 
@@ -149,7 +150,7 @@ internal abstract class Workload(HeapCase test, VigilStore store, TextWriter log
     private async Task<string> FillAsync()
     {
         var (keyBytes, isSmall) = (test.Between(8, 20_000), test.Chance(25));
-        var value = Bytes.Wrap(new byte[test.Between(1, isSmall ? 50 : 1_000_000) - 1]);
+        var value = Bytes.Wrap(LargeAllocation.NewArray<byte>(test.Between(1, isSmall ? 50 : 1_000_000) - 1));
         keyBytes = isSmall ? test.Between(8, 50) : keyBytes;
         var keys = test.Chance(75) ? int.MaxValue : test.Between(128, 100_000);
         var (hasOwnLeases, lease) = (test.Chance(20), test.Chance(20) ? await GrantSharedAsync() : 0);
@@ -172,6 +173,7 @@ internal abstract class Workload(HeapCase test, VigilStore store, TextWriter log
             while (Interlocked.Add(ref next, batch) is var end && end - batch <= count)
             {
                 var id = hasOwnLeases ? (await store.GrantLeaseAsync(TimeSpan.FromDays(1))).Id : lease;
+                Needs?.CountLeases(hasOwnLeases ? 1 : 0);
                 var puts = Enumerable.Range(end - batch, batch).Select(i => new PutOp(keyOf(i), value) { Lease = id });
                 await store.TxnAsync(new TxnOp([], [.. puts], []));
             }
@@ -187,7 +189,7 @@ internal abstract class Workload(HeapCase test, VigilStore store, TextWriter log
 
     private async Task<string> BurstAsync()
     {
-        var value = new byte[test.Between(1000, test.HeapBytes / 16)];
+        var value = LargeAllocation.NewArray<byte>(test.Between(1000, test.HeapBytes / 16));
         var count = test.Between(1, Math.Min(20_000, 2 * test.HeapBytes / value.Length));
         var keyOf = Draws.Add(count, keyBytes: 0, value: default, value.Length);
         await log.WriteLineAsync($"puts {count} values of {value.Length} bytes at once");

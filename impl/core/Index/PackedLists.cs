@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Vigil.Seams;
 
 namespace Vigil.Core;
 
@@ -123,7 +124,7 @@ internal sealed class PackedLists<T>
                 Replace(ref _ownArrays, new T[_extents.Length][]);
             }
 
-            Replace(ref _ownArrays[slot], new T[length + (kept.Length / 2)]);
+            Replace(ref _ownArrays[slot], LargeAllocation.NewArray<T>(length + (kept.Length / 2)));
         }
         else if (length > 0)
         {
@@ -147,7 +148,7 @@ internal sealed class PackedLists<T>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void Repack(int addedItems)
     {
-        var packed = new T[CapacityFor(PackedItems + addedItems)];
+        var packed = LargeAllocation.NewArray<T>(CapacityFor(PackedItems + addedItems));
         _end = 0;
         foreach (ref var extent in _extents.AsSpan())
         {

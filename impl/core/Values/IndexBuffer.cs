@@ -1,3 +1,5 @@
+using Vigil.Seams;
+
 namespace Vigil.Core;
 
 /// <summary>The index of a segment in memory. It refers to the store's long keys instead of copying them.</summary>
@@ -28,6 +30,7 @@ internal sealed class IndexBuffer(int chunkBytes)
     /// <summary>Appends bytes that never change, without copying them.</summary>
     public void Refer(Bytes bytes)
     {
+        LargeAllocation.Reserve(_references, added: 1);
         _references.Add(new Reference(Length, (int)_copied.Length, bytes));
         Length += bytes.Length;
     }

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Vigil.Seams;
 
 namespace Vigil.Core;
 
@@ -35,7 +36,7 @@ internal sealed class ValueReader
         var length = entry.Version.Length;
         return length == 0
             ? default
-            : ReadInto(GC.AllocateUninitializedArray<byte>(ValueSegment.StoredBytes(length)), entry);
+            : ReadInto(LargeAllocation.NewBuffer(ValueSegment.StoredBytes(length)), entry);
     }
 
     /// <summary>Returns a value that is only valid until the next call.</summary>
@@ -87,7 +88,7 @@ internal sealed class ValueReader
     }
 
     private byte[] GetBorrowed(int bytes) =>
-        _borrowed = bytes > _borrowed.Length ? GC.AllocateUninitializedArray<byte>(bytes) : _borrowed;
+        _borrowed = bytes > _borrowed.Length ? LargeAllocation.NewBuffer(bytes) : _borrowed;
 
     private Bytes ReadInto(byte[] buffer, in IndexEntry entry)
     {
@@ -128,7 +129,7 @@ internal sealed class ValueReader
 
     private void ReadAhead(ValueSegment segment, long offset, int bytes)
     {
-        _window = bytes > _window.Length ? GC.AllocateUninitializedArray<byte>(bytes) : _window;
+        _window = bytes > _window.Length ? LargeAllocation.NewBuffer(bytes) : _window;
         _windowed = default;
         bytes = (int)Math.Min(bytes, segment.ValueBytes - offset);
         segment.Read(offset, _window.AsSpan(0, bytes));

@@ -55,7 +55,7 @@ internal sealed class EventBuffer(int maxEvents, int maxBytes, WatchMemoryLimit?
         var revision = added.Revision.Main;
         var isFirst = Count == 0 || FirstRevision == revision;
         var isFull = !isFirst && (Count >= maxEvents || SizeBytes + added.SizeBytes > maxBytes);
-        if (isFull || limit?.TryMakeRoom(this, added.SizeBytes, mayExceedLimit: isFirst) == false)
+        if (isFull || limit?.TryMakeRoom(this, added, mayExceedLimit: isFirst) == false)
         {
             RemoveRevision(revision);
             return false;
@@ -69,7 +69,8 @@ internal sealed class EventBuffer(int maxEvents, int maxBytes, WatchMemoryLimit?
         _ring[(_head + Count) & (_ring.Length - 1)] = added;
         Count++;
         SizeBytes += added.SizeBytes;
-        limit?.Account(this, 1, added.SizeBytes);
+        var heldBytes = WatchMemoryLimit.Hold(added);
+        limit?.Account(this, 1, heldBytes);
         return true;
     }
 
@@ -97,8 +98,7 @@ internal sealed class EventBuffer(int maxEvents, int maxBytes, WatchMemoryLimit?
     /// <param name="maxRevision">The last revision to move, inclusive.</param>
     public int Drain(ref Event[] target, int maxTake, long maxRevision)
     {
-        var taken = 0;
-        var before = SizeBytes;
+        var (taken, freedBytes) = (0, 0L);
         while (Count > 0)
         {
             var next = At(0);
@@ -125,6 +125,7 @@ internal sealed class EventBuffer(int maxEvents, int maxBytes, WatchMemoryLimit?
             _head = (_head + 1) & (_ring.Length - 1);
             Count--;
             SizeBytes -= next.SizeBytes;
+            freedBytes += WatchMemoryLimit.Drop(next);
         }
 
         if (Count == 0)
@@ -136,7 +137,7 @@ internal sealed class EventBuffer(int maxEvents, int maxBytes, WatchMemoryLimit?
             _ring = _ring.Length > LengthKept ? [] : _ring;
         }
 
-        limit?.Account(this, -taken, SizeBytes - before);
+        limit?.Account(this, -taken, -freedBytes);
         limit?.WasRead(this);
         return taken;
     }
@@ -153,12 +154,17 @@ internal sealed class EventBuffer(int maxEvents, int maxBytes, WatchMemoryLimit?
     /// <summary>Removes all events and frees the memory.</summary>
     public void Clear()
     {
-        var (events, bytes) = (Count, SizeBytes);
+        var (events, freedBytes) = (Count, 0L);
+        for (var place = 0; place < Count; place++)
+        {
+            freedBytes += WatchMemoryLimit.Drop(At(place));
+        }
+
         _ring = [];
         _head = 0;
         Count = 0;
         SizeBytes = 0;
-        limit?.Account(this, -events, -bytes);
+        limit?.Account(this, -events, -freedBytes);
     }
 
     private static Event Nothing { get; } = new(KeyValue.Tombstone(default, 0), null, 0);
@@ -179,16 +185,17 @@ internal sealed class EventBuffer(int maxEvents, int maxBytes, WatchMemoryLimit?
 
     private void RemoveRevision(long revision)
     {
-        var (events, bytes) = (Count, SizeBytes);
+        var (events, freedBytes) = (Count, 0L);
         while (Count > 0 && At(Count - 1).Revision.Main == revision)
         {
             var place = (_head + Count - 1) & (_ring.Length - 1);
             SizeBytes -= _ring[place].SizeBytes;
+            freedBytes += WatchMemoryLimit.Drop(_ring[place]);
             _ring[place] = Nothing;
             Count--;
         }
 
-        limit?.Account(this, Count - events, SizeBytes - bytes);
+        limit?.Account(this, Count - events, -freedBytes);
     }
 
     private void Grow()

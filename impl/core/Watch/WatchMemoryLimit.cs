@@ -40,14 +40,14 @@ internal sealed class WatchMemoryLimit(long maxBytes)
 
     /// <summary>Makes room for an event by evicting buffers that have not been read for longer.</summary>
     /// <param name="buffer">The buffer that needs room; it is not evicted itself.</param>
-    /// <param name="bytes">The size of the event.</param>
+    /// <param name="added">The event.</param>
     /// <param name="mayExceedLimit">
     /// True if the buffer would contain only the event's revision, which has no limit.
     /// </param>
     /// <returns>False if there is no room.</returns>
-    public bool TryMakeRoom(EventBuffer buffer, int bytes, bool mayExceedLimit)
+    public bool TryMakeRoom(EventBuffer buffer, Event added, bool mayExceedLimit)
     {
-        while (UsedBytes + bytes > maxBytes && _leastRecentlyRead is { } oldest)
+        while (UsedBytes + CostOf(added) > maxBytes && _leastRecentlyRead is { } oldest)
         {
             if (oldest == buffer)
             {
@@ -64,7 +64,22 @@ internal sealed class WatchMemoryLimit(long maxBytes)
             Evict(oldest);
         }
 
-        return UsedBytes + bytes <= maxBytes || mayExceedLimit;
+        return UsedBytes + CostOf(added) <= maxBytes || mayExceedLimit;
+    }
+
+    /// <summary>Counts a buffer that holds an event now, and returns the memory that this takes.</summary>
+    public static int Hold(Event added)
+    {
+        var bytes = CostOf(added);
+        added.Buffers++;
+        return bytes;
+    }
+
+    /// <summary>Counts a buffer that no longer holds an event, and returns the memory that this frees.</summary>
+    public static int Drop(Event removed)
+    {
+        removed.Buffers--;
+        return CostOf(removed);
     }
 
     /// <summary>Updates the totals and the queue after a buffer has changed.</summary>
@@ -115,6 +130,9 @@ internal sealed class WatchMemoryLimit(long maxBytes)
         Evicted.Add(buffer.Owner);
         buffer.Owner.Evict();
     }
+
+    /// <summary>Buffers share the keys and values of an event, so only the first one pays for them.</summary>
+    private static int CostOf(Event added) => added.Buffers == 0 ? added.SizeBytes : Event.OverheadBytes;
 
     private void Join(EventBuffer buffer)
     {

@@ -47,7 +47,7 @@ internal sealed class HeapBudget(MemoryPlan plan, IHeap? heap = null)
         {
             lock (_gate)
             {
-                return ((Quarter / PieceFactor) - Of(ResultKind.Piece)) / PieceFactor;
+                return (MaxPieceBytes - Of(ResultKind.Piece)) / PieceFactor;
             }
         }
     }
@@ -58,8 +58,10 @@ internal sealed class HeapBudget(MemoryPlan plan, IHeap? heap = null)
     /// <summary>The limit for all pieces, and for all buffers.</summary>
     private long Quarter => Available / 4;
 
+    private long MaxPieceBytes => Quarter / PieceFactor;
+
     /// <summary>The memory that a result could take now. The rest is for writes and the garbage collector.</summary>
-    private long Free => MemoryPlan.UsableOf(Available) - _stores.Allocated - _results.Sum();
+    private long Free => Available - Quarter - _stores.Allocated - _results.Sum();
 
     /// <summary>Adds a store. It counts until it is removed or collected.</summary>
     public LinkedListNode<Tenant> Add(StoreBudget store)
@@ -99,7 +101,7 @@ internal sealed class HeapBudget(MemoryPlan plan, IHeap? heap = null)
             var others = _stores - use;
             var taken = plan.HeapBytes - Available + Of(ResultKind.Large) + _stores.Watches;
             var maxBuffers = Math.Min(Quarter, Math.Max(0, Available - _stores.Claimed - _results.Sum()) / 2);
-            room = new StoreRoom(Math.Max(0, plan.StoreBytesBeside(taken) - others.Claimed))
+            room = new StoreRoom(Math.Max(0, new MemoryPlan(plan.HeapBytes - taken).StoreBytes - others.Claimed))
             {
                 OtherStoreBytes = others.Claimed,
                 OtherCallBytes = others.Buffers + others.Calls,
@@ -168,8 +170,8 @@ internal sealed class HeapBudget(MemoryPlan plan, IHeap? heap = null)
     {
         lock (_gate)
         {
-            var room = Math.Max(0, Free + (isHeld ? _results.Sum() : Of(ResultKind.Call)));
-            return bytes <= room || (Available > 0 && KindOf(bytes, isHeld) == ResultKind.Piece)
+            var room = Math.Max(MaxPieceBytes, Free + (isHeld ? _results.Sum() : Of(ResultKind.Call)));
+            return bytes <= room
                 ? null
                 : $"the result needs at least {ByteCount.Format(bytes)}, and the process has room for"
                     + $" {ByteCount.Format(room)}";
@@ -204,18 +206,22 @@ internal sealed class HeapBudget(MemoryPlan plan, IHeap? heap = null)
     private ref long Of(ResultKind kind) => ref _results[(int)kind];
 
     private ResultKind KindOf(long bytes, bool isHeld) =>
-        !isHeld ? ResultKind.Call : bytes <= Quarter / PieceFactor ? ResultKind.Piece : ResultKind.Large;
+        !isHeld ? ResultKind.Call : bytes <= MaxPieceBytes ? ResultKind.Piece : ResultKind.Large;
 
-    private bool Fits(ResultHold result) => result.Kind switch
+    /// <remarks>Calls and pieces keep a minimum, so that they go on in a process whose stores are full.</remarks>
+    private bool Fits(ResultHold result)
     {
-        ResultKind.Piece => Of(ResultKind.Piece) == 0
-            || (result.Bytes <= Free && Of(ResultKind.Piece) + (PieceFactor * result.Bytes) <= Quarter),
+        var (bytes, held) = (result.Bytes, Of(result.Kind));
+        return result.Kind switch
+        {
+            ResultKind.Call => bytes <= Math.Max(Free, MaxPieceBytes - held),
+            ResultKind.Piece =>
+                held == 0 || held + (PieceFactor * bytes) <= Math.Clamp(Free + held, 2 * MaxPieceBytes, Quarter),
 
-        // Several consumers that never advance must not fill the heap.
-        ResultKind.Large when Of(ResultKind.Large) > 0 =>
-            result.Bytes + _stores.Allocated + _results.Sum() <= 2 * Quarter,
-        _ => result.Bytes <= Free,
-    };
+            // Several consumers that never advance must not fill the heap.
+            _ => bytes <= (held == 0 ? Free : Free - Quarter),
+        };
+    }
 
     private void CountHolder(byte[] value, ResultKind kind, int change)
     {

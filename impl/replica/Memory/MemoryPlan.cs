@@ -139,9 +139,6 @@ internal sealed record MemoryPlan(long HeapBytes)
     /// <summary>The part of a heap that data can fill. The rest is for writes and the garbage collector.</summary>
     public static long UsableOf(long heapBytes) => heapBytes / 8 * 7;
 
-    /// <summary>The share of all embedded stores of a process whose application has data of its own.</summary>
-    public long StoreBytesBeside(long hostBytes) => Math.Min(StoreBytes, (HeapBytes - hostBytes) / 3 * 2);
-
     /// <summary>Lowers the heap to what a memory budget allows; 0 or less for no budget.</summary>
     public MemoryPlan Within(long budgetBytes) =>
         budgetBytes > 0 && HeapOf(budgetBytes) < HeapBytes ? this with { HeapBytes = HeapOf(budgetBytes) } : this;

@@ -234,7 +234,7 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
         var needed = CountAgainst(ampleBytes, Measure(now) + _pending.Growth + added);
         if (added > 0 && needed > maxBytes)
         {
-            var others = maxBytes == plan.StoreBytes
+            var others = Shared is null
                 ? ""
                 : $" Other stores use {Format(_room.OtherStoreBytes)}, and the application {Format(_room.HostBytes)}.";
             return new MemoryShortage(

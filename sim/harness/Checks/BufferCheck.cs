@@ -18,7 +18,9 @@ internal static class BufferCheck
         Compare("synced watchers", stats.SyncedWatchers, watchers.Count(one => one.State == WatcherState.Synced));
         Compare("watchers that are behind", streams.Sum(one => one.BehindCount), watchers.Count(one => one.IsBehind));
         Compare("buffered events", stats.BufferedEvents, buffers.Sum(static one => one.Count));
-        Compare("buffered bytes", stats.BufferedBytes, buffers.Sum(static one => one.SizeBytes));
+        var sharedBytes = buffers.SelectMany(static one => one.Events).CountBy(static change => change)
+            .Sum(static copies => (copies.Value - 1L) * (copies.Key.SizeBytes - Event.OverheadBytes));
+        Compare("buffered bytes", stats.BufferedBytes, buffers.Sum(static one => one.SizeBytes) - sharedBytes);
 
         // A revision is never split, so a single one may exceed each limit.
         var several = buffers.FindAll(static one => one.FirstRevision != one.LastRevision);

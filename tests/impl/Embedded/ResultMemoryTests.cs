@@ -3,70 +3,91 @@ using Vigil.Core;
 using Vigil.Embedded;
 using Vigil.Embedded.Hosting;
 using Vigil.Replica;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Embedded;
 
-/// <summary>An embedded store admits requests and results as a server does, and counts what consumers hold.</summary>
+/// <summary>An embedded store accepts each result that fits in the heap, whatever other consumers hold.</summary>
 public sealed class ResultMemoryTests : IDisposable
 {
-    private const int HeapBytes = 12 << 20;
+    private const int HeapBytes = 16 << 20;
     private const int Keys = 500;
 
     private static readonly KeyRange All = KeyRange.Prefix("k/");
+    private static readonly StoreWatchOptions ListAndWatch = StoreWatchOptions.For(All) with { SnapshotFirst = true };
 
     private readonly FakeTimeProvider _time = new();
+    private readonly ModeledHost _host = new();
+    private readonly HeapBudget _budget;
     private readonly StoreEngine _engine;
     private readonly VigilStore _store;
 
     public ResultMemoryTests()
     {
-        _engine = StoreEngine.CreateInMemory(
-            new(), RealEnvironment.Instance with { Time = _time, HeapBytes = HeapBytes, Heap = null });
+        _budget = new HeapBudget(new MemoryPlan(HeapBytes), _host);
+        _engine = StoreEngine.CreateInMemory(new(), RealEnvironment.Instance with { Time = _time, Heap = _budget });
         _store = new VigilStore(_engine);
         _engine.Store.GrantLease(1, seconds: 1000);
         for (var i = 0; i < Keys; i++)
         {
             _engine.Store.Put(new PutOp($"k/{i:d3}".PadRight(9000), new byte[500]) { Lease = 1 });
         }
-    }
 
-    private MemoryShare Held => _engine.Member.Memory.Held;
+        _engine.Member.Budget.Report();
+    }
 
     public void Dispose() => _store.Dispose();
 
     [Fact]
-    public async Task What_exceeds_a_third_of_the_heap_is_rejected_and_can_be_scanned()
+    public async Task What_exceeds_the_free_heap_is_rejected_and_can_be_scanned()
     {
-        var compare = new Compare(All, CompareTarget.Value, CompareResult.NotEqual);
-        await _store.PutAsync("large", new byte[HeapBytes / 20]);
         Func<Task>[] calls =
         [
             () => _store.GetAsync(All),
             () => _store.TxnAsync(new TxnOp([], [new RangeOp(All)], [])),
-            () => _store.TxnAsync(new TxnOp([compare], [new DeleteRangeOp(All)], [])),
-            () => _store.PutAsync(new PutOp("large", default) { IgnoreValue = true }),
             () => _store.GetLeaseAsync(1),
-            () => _store.WatchAsync(StoreWatchOptions.For(All) with { SnapshotFirst = true }).FirstAsync().AsTask(),
+            () => _store.WatchAsync(ListAndWatch).FirstAsync().AsTask(),
         ];
+        await Task.WhenAll(calls.Select(static call => call()));
+
+        FillHeap();
         foreach (var call in calls)
         {
-            Assert.Equal(StoreError.NoSpace, (await Assert.ThrowsAsync<StoreException>(call)).Error);
+            var rejection = await Assert.ThrowsAsync<StoreException>(call);
+            Assert.Equal(StoreError.NoSpace, rejection.Error);
+            Assert.Contains("too little memory", rejection.Message, StringComparison.Ordinal);
         }
 
-        Assert.True((await _store.TxnAsync(new TxnOp([compare], [], []))).Succeeded);
         Assert.Equal(Keys, await _store.ScanAsync(All).CountAsync());
-        Assert.Equal((0, 0), (Held.UsedBytes, _engine.Member.Memory.UsedBytes));
+        Assert.Equal(0, _budget.ResultBytes);
     }
 
     [Fact]
-    public async Task A_write_whose_result_does_not_fit_is_not_reported_as_rejected()
+    public async Task A_write_whose_result_does_not_fit_is_reported_as_applied()
     {
+        FillHeap();
         var delete = new DeleteRangeOp(All) { PrevKv = true };
-        var lost = await Assert.ThrowsAsync<IOException>(() => _store.DeleteAsync(delete));
+        var lost = await Assert.ThrowsAsync<InsufficientMemoryException>(() => _store.DeleteAsync(delete));
 
-        Assert.Contains($"revision {Keys + 2} was written", lost.Message, StringComparison.Ordinal);
+        Assert.Contains($"was applied at revision {Keys + 2}", lost.Message, StringComparison.Ordinal);
         Assert.Empty((await _store.GetAsync(All)).Kvs);
+        Assert.Equal(Keys, await _store.ScanAsync(new RangeOp(All) { Revision = Keys + 1 }).CountAsync());
+    }
+
+    [Fact]
+    public async Task A_revision_that_does_not_fit_fails_only_its_watch()
+    {
+        await _store.DeleteAsync(All);
+        var deletions = StoreWatchOptions.For(All) with { StartRevision = Keys + 2 };
+        Assert.Equal(Keys, (await _store.WatchAsync(deletions).FirstAsync()).Events.Count);
+
+        FillHeap();
+        var failure = await Assert.ThrowsAsync<StoreException>(
+            () => _store.WatchAsync(deletions).FirstAsync().AsTask());
+
+        Assert.Contains($"the events of revision {Keys + 2}", failure.Message, StringComparison.Ordinal);
+        Assert.Empty((await _store.WatchAsync(deletions with { Resync = true }).FirstAsync()).Snapshot!.Kvs);
     }
 
     [Fact]
@@ -85,34 +106,39 @@ public sealed class ResultMemoryTests : IDisposable
     [InlineData("events")]
     [InlineData("snapshots")]
     [InlineData("pages")]
-    public async Task Busy_consumers_make_the_next_one_wait_until_they_advance_or_its_time_is_up(string kind)
+    public async Task Slow_consumers_make_the_next_one_wait_and_no_call_fail(string kind)
     {
         List<IAsyncEnumerator<object>> busy = [];
-        Task<bool> waiting;
-        while ((waiting = MoveNew()).IsCompleted)
-        {
-            Assert.True(await waiting);
-            Assert.InRange(busy.Count * 9000, 0, HeapBytes / 4);
-        }
+        var waiting = await MoveUntilWaitingAsync();
+        Assert.InRange(busy.Count * 9000, HeapBytes / 5, HeapBytes / 4);
 
-        Assert.InRange(busy.Count, 150, int.MaxValue);
         await busy[0].DisposeAsync();
         await busy[1].DisposeAsync();
-        Assert.True(await waiting);
+        _time.Advance(TimeSpan.FromSeconds(2));
+        Assert.True(await waiting.WaitAsync(Hang.Timeout));
 
-        while ((waiting = MoveNew()).IsCompleted)
-        {
-            Assert.True(await waiting);
-        }
+        waiting = await MoveUntilWaitingAsync();
+        _time.Advance(TimeSpan.FromHours(1));
+        await _store.PutAsync("small", new byte[4000]);
+        Assert.Single(await _store.ScanAsync("small").ToListAsync());
+        Assert.Equal(Keys, (await _store.GetAsync(All)).Kvs.Count);
+        Assert.False(waiting.IsCompleted);
 
-        _time.Advance(MemoryShare.MaxWait);
-        Assert.Equal(StoreError.NoSpace, (await Assert.ThrowsAsync<StoreException>(() => waiting)).Error);
-
-        waiting = MoveNew();
         await _store.DisposeAsync();
         await Assert.ThrowsAsync<ObjectDisposedException>(() => waiting);
         await Task.WhenAll(busy.Select(static one => one.DisposeAsync().AsTask()));
-        Assert.Equal(0, Held.UsedBytes);
+        Assert.Equal(0, _budget.ResultBytes);
+
+        async Task<Task<bool>> MoveUntilWaitingAsync()
+        {
+            Task<bool> moving;
+            while ((moving = MoveNew()).IsCompleted)
+            {
+                Assert.True(await moving);
+            }
+
+            return moving;
+        }
 
         Task<bool> MoveNew()
         {
@@ -120,7 +146,7 @@ public sealed class ResultMemoryTests : IDisposable
             IAsyncEnumerable<object> results = kind switch
             {
                 "events" => _store.WatchAsync(StoreWatchOptions.For(All) with { StartRevision = Keys + 1 }),
-                "snapshots" => _store.WatchAsync(StoreWatchOptions.For(first) with { SnapshotFirst = true }),
+                "snapshots" => _store.WatchAsync(ListAndWatch with { Range = first }),
                 _ => _store.ScanAsync(first),
             };
             busy.Add(results.GetAsyncEnumerator());
@@ -129,64 +155,36 @@ public sealed class ResultMemoryTests : IDisposable
     }
 
     [Fact]
-    public async Task Each_new_enumerator_makes_room_in_the_heap()
+    public async Task A_held_snapshot_delays_no_scan()
     {
-        var heap = new CountingHeap();
-        await using var store = new VigilStore(
-            StoreEngine.CreateInMemory(new(), RealEnvironment.Instance with { Heap = heap }));
-        await store.PutAsync("k/1", "value");
-        var before = heap.Requests;
+        await using var watch = _store.WatchAsync(ListAndWatch).GetAsyncEnumerator();
+        await watch.MoveNextAsync();
 
-        await store.WatchAsync(StoreWatchOptions.For(All) with { StartRevision = 1 }).FirstAsync();
-        await store.ScanAsync(All).FirstAsync();
-
-        Assert.Equal(before + 2, heap.Requests);
+        Assert.InRange(_budget.ResultBytes, HeapBytes / 4, HeapBytes / 2);
+        Assert.Equal(Keys, await _store.ScanAsync(All).CountAsync().AsTask().WaitAsync(Hang.Timeout));
     }
 
-    [Fact]
-    public async Task A_large_result_makes_room_in_the_heap_even_if_it_does_not_wait()
+    [Theory]
+    [InlineData(100_000)]
+    [InlineData(1_000_000)]
+    public async Task A_value_that_many_consumers_hold_counts_once(int valueBytes)
     {
-        var (heap, value) = (new CountingHeap(), new byte[1 << 20]);
-        await using var store = new VigilStore(
-            StoreEngine.CreateInMemory(new(), RealEnvironment.Instance with { HeapBytes = 1 << 30, Heap = heap }));
-        await store.PutAsync("k/1", value);
-        var before = heap.RequestedBytes;
+        var watches = Enumerable.Range(0, 500).Select(_ => _store.WatchAsync("doc").GetAsyncEnumerator()).ToList();
+        var steps = watches.Select(static watch => watch.MoveNextAsync().AsTask()).ToList();
 
-        await store.WatchAsync(StoreWatchOptions.For(All) with { StartRevision = 1 }).FirstAsync();
+        await _store.PutAsync("doc", new byte[valueBytes]);
 
-        Assert.InRange(heap.RequestedBytes - before, value.Length, 2 * value.Length);
+        Assert.All(await Task.WhenAll(steps).WaitAsync(Hang.Timeout), Assert.True);
+        Assert.InRange(_budget.ResultBytes, valueBytes, HeapBytes / 8);
+        await Task.WhenAll(watches.Select(static watch => watch.DisposeAsync().AsTask()));
+        Assert.Equal(0, _budget.ResultBytes);
     }
 
-    [Fact]
-    public async Task Hashes_and_backups_make_room_in_the_heap_while_they_read()
+    /// <summary>Leaves too little memory for a result with all keys.</summary>
+    private void FillHeap()
     {
-        const int Megabytes = 8;
-        var heap = new CountingHeap();
-        var engine = StoreEngine.CreateInMemory(new(), RealEnvironment.Instance with { Heap = heap });
-        await using var store = new VigilStore(engine);
-        for (var i = 0; i < Megabytes; i++)
-        {
-            await store.PutAsync($"k/{i}", new byte[1 << 20]);
-        }
-
-        var before = heap.Requests;
-
-        Assert.True(engine.Store.Hash().IsOk);
-        Assert.Equal(Megabytes, engine.Store.OpenSnapshot().Value.Stream.Count());
-
-        Assert.Equal(before + (2 * Megabytes), heap.Requests);
-    }
-
-    private sealed class CountingHeap : IHeap
-    {
-        public int Requests { get; private set; }
-
-        public long RequestedBytes { get; private set; }
-
-        public long UsedBytes => 0;
-
-        public void Collect(bool isUrgent) => throw new NotSupportedException("The heap has no garbage.");
-
-        public void KeepRoom(long bytes) => (Requests, RequestedBytes) = (Requests + 1, RequestedBytes + bytes);
+        _host.Collect(liveBytes: HeapBytes - (2 << 20));
+        _engine.Member.Budget.Report();
+        _host.Collect(liveBytes: HeapBytes - (2 << 20));
     }
 }

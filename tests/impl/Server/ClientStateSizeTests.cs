@@ -77,7 +77,7 @@ public sealed class ClientStateSizeTests
     [Fact]
     public async Task An_embedded_watch_that_does_not_fit_throws_NoSpace()
     {
-        var engine = StoreEngine.CreateInMemory(new(), RealEnvironment.Instance with { Heap = new(new(8L * Limit)) });
+        var engine = StoreEngine.CreateInMemory(new(), RealEnvironment.Instance with { Heap = new(new(Limit / 9L * 16)) });
         await using var store = new VigilStore(engine);
         using var ending = new CancellationTokenSource();
         var watches = new List<Task<Event>>();
