@@ -47,7 +47,7 @@ internal sealed class HeapBudget(MemoryPlan plan, IHeap? heap = null)
         {
             lock (_gate)
             {
-                return (MaxPieceBytes - Of(ResultKind.Piece)) / PieceFactor;
+                return (AmpleBytes - Of(ResultKind.Piece)) / PieceFactor;
             }
         }
     }
@@ -55,13 +55,17 @@ internal sealed class HeapBudget(MemoryPlan plan, IHeap? heap = null)
     /// <summary>The heap without the application's data.</summary>
     private long Available => Math.Max(0, plan.HeapBytes - (_host?.Bytes ?? 0));
 
-    /// <summary>The limit for all pieces, and for all buffers.</summary>
+    /// <summary>The limit for all buffers, and the part that is left to pieces and the garbage collector.</summary>
     private long Quarter => Available / 4;
 
-    private long MaxPieceBytes => Quarter / PieceFactor;
+    /// <summary>The limit for all pieces. They count against nothing else, so slow consumers fail no call.</summary>
+    private long PiecesBytes => Quarter / 2;
 
-    /// <summary>The memory that a result could take now. The rest is for writes and the garbage collector.</summary>
-    private long Free => Available - Quarter - _stores.Allocated - _results.Sum();
+    /// <summary>The memory that results always have, and beyond which pieces get their smallest size.</summary>
+    private long AmpleBytes => PiecesBytes / 4;
+
+    /// <summary>The memory that a result other than a piece could take now.</summary>
+    private long Free => Available - Quarter - _stores.Allocated - Of(ResultKind.Call) - Of(ResultKind.Large);
 
     /// <summary>Adds a store. It counts until it is removed or collected.</summary>
     public LinkedListNode<Tenant> Add(StoreBudget store)
@@ -97,7 +101,6 @@ internal sealed class HeapBudget(MemoryPlan plan, IHeap? heap = null)
             (_stores, tenant.Value.Use) = (_stores - tenant.Value.Use + use, use);
             UpdateHost();
 
-            // Pieces have their own limit, so slow consumers take nothing from the writes.
             var others = _stores - use;
             var taken = plan.HeapBytes - Available + Of(ResultKind.Large) + _stores.Watches;
             var maxBuffers = Math.Min(Quarter, Math.Max(0, Available - _stores.Claimed - _results.Sum()) / 2);
@@ -137,7 +140,7 @@ internal sealed class HeapBudget(MemoryPlan plan, IHeap? heap = null)
     {
         lock (_gate)
         {
-            return _stores.Claimed + _stores.Watches + _results.Sum() <= Available - Quarter;
+            return _stores.Claimed + _stores.Watches + Of(ResultKind.Large) <= Available - Quarter;
         }
     }
 
@@ -170,7 +173,7 @@ internal sealed class HeapBudget(MemoryPlan plan, IHeap? heap = null)
     {
         lock (_gate)
         {
-            var room = Math.Max(MaxPieceBytes, Free + (isHeld ? _results.Sum() : Of(ResultKind.Call)));
+            var room = Math.Max(AmpleBytes, Free + Of(ResultKind.Call) + (isHeld ? Of(ResultKind.Large) : 0));
             return bytes <= room
                 ? null
                 : $"the result needs at least {ByteCount.Format(bytes)}, and the process has room for"
@@ -205,21 +208,21 @@ internal sealed class HeapBudget(MemoryPlan plan, IHeap? heap = null)
 
     private ref long Of(ResultKind kind) => ref _results[(int)kind];
 
+    /// <remarks>Every piece fits while consumers hold at most half of <see cref="PiecesBytes"/>.</remarks>
     private ResultKind KindOf(long bytes, bool isHeld) =>
-        !isHeld ? ResultKind.Call : bytes <= MaxPieceBytes ? ResultKind.Piece : ResultKind.Large;
+        !isHeld ? ResultKind.Call : bytes <= PiecesBytes / 2 / PieceFactor ? ResultKind.Piece : ResultKind.Large;
 
-    /// <remarks>Calls and pieces keep a minimum, so that they go on in a process whose stores are full.</remarks>
+    /// <remarks>Each kind has a minimum, so that it goes on in a process whose stores are full.</remarks>
     private bool Fits(ResultHold result)
     {
         var (bytes, held) = (result.Bytes, Of(result.Kind));
         return result.Kind switch
         {
-            ResultKind.Call => bytes <= Math.Max(Free, MaxPieceBytes - held),
-            ResultKind.Piece =>
-                held == 0 || held + (PieceFactor * bytes) <= Math.Clamp(Free + held, 2 * MaxPieceBytes, Quarter),
+            ResultKind.Call => bytes <= Math.Max(Free, AmpleBytes - held),
+            ResultKind.Piece => held + (PieceFactor * bytes) <= PiecesBytes,
 
             // Several consumers that never advance must not fill the heap.
-            _ => bytes <= (held == 0 ? Free : Free - Quarter),
+            _ => bytes <= Math.Max(held == 0 ? Free : Free - Quarter, AmpleBytes - held),
         };
     }
 

@@ -167,7 +167,7 @@ public sealed class EmbeddedStoreTests
     {
         var environment = new StoreEnvironment(TimeProvider.System, new ConstantEntropy(), new PoolSpawner())
         {
-            HeapBytes = 20_000,
+            Heap = new(new(20_000)),
             Node = new NodeOptions { SnapshotAfterBytes = 1 },
         };
         return new VigilStore(StoreEngine.CreateInMemory(Options with { RetainRevisions = 1 }, environment));

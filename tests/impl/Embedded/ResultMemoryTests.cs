@@ -110,7 +110,7 @@ public sealed class ResultMemoryTests : IDisposable
     {
         List<IAsyncEnumerator<object>> busy = [];
         var waiting = await MoveUntilWaitingAsync();
-        Assert.InRange(busy.Count * 9000, HeapBytes / 5, HeapBytes / 4);
+        Assert.InRange(busy.Count * 9000, HeapBytes / 10, HeapBytes / 8);
 
         await busy[0].DisposeAsync();
         await busy[1].DisposeAsync();
@@ -162,22 +162,6 @@ public sealed class ResultMemoryTests : IDisposable
 
         Assert.InRange(_budget.ResultBytes, HeapBytes / 4, HeapBytes / 2);
         Assert.Equal(Keys, await _store.ScanAsync(All).CountAsync().AsTask().WaitAsync(Hang.Timeout));
-    }
-
-    [Theory]
-    [InlineData(100_000)]
-    [InlineData(1_000_000)]
-    public async Task A_value_that_many_consumers_hold_counts_once(int valueBytes)
-    {
-        var watches = Enumerable.Range(0, 500).Select(_ => _store.WatchAsync("doc").GetAsyncEnumerator()).ToList();
-        var steps = watches.Select(static watch => watch.MoveNextAsync().AsTask()).ToList();
-
-        await _store.PutAsync("doc", new byte[valueBytes]);
-
-        Assert.All(await Task.WhenAll(steps).WaitAsync(Hang.Timeout), Assert.True);
-        Assert.InRange(_budget.ResultBytes, valueBytes, HeapBytes / 8);
-        await Task.WhenAll(watches.Select(static watch => watch.DisposeAsync().AsTask()));
-        Assert.Equal(0, _budget.ResultBytes);
     }
 
     /// <summary>Leaves too little memory for a result with all keys.</summary>

@@ -2,6 +2,7 @@ using Vigil.Core;
 using Vigil.Embedded;
 using Vigil.Embedded.Hosting;
 using Vigil.Replica;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Embedded;
@@ -52,6 +53,23 @@ public sealed class SharedHeapTests
 
         _host.Collect(liveBytes: bytes);
         Assert.InRange(bytes + (await FillAsync(store)).Bytes, HeapBytes / 2, HeapBytes / 16 * 9);
+    }
+
+    [Theory]
+    [InlineData(100_000)]
+    [InlineData(1_000_000)]
+    public async Task A_value_that_many_consumers_hold_counts_once(int valueBytes)
+    {
+        await using var store = Create();
+        var watches = Enumerable.Range(0, 500).Select(_ => store.WatchAsync("doc").GetAsyncEnumerator()).ToList();
+        var steps = watches.Select(static watch => watch.MoveNextAsync().AsTask()).ToList();
+
+        await store.PutAsync("doc", new byte[valueBytes]);
+
+        Assert.All(await Task.WhenAll(steps).WaitAsync(Hang.Timeout), Assert.True);
+        Assert.InRange(_environment.Heap!.ResultBytes, valueBytes, HeapBytes / 8);
+        await Task.WhenAll(watches.Select(static watch => watch.DisposeAsync().AsTask()));
+        Assert.Equal(0, _environment.Heap!.ResultBytes);
     }
 
     [Fact]
