@@ -92,18 +92,6 @@ public sealed class Event
         return kv == Kv && prevKv == PrevKv ? this : new Event(kv, prevKv, _subRevision);
     }
 
-    /// <summary>Copies borrowed events for a program, which may keep them.</summary>
-    internal static Event[] Detach(ReadOnlySpan<Event> borrowed)
-    {
-        var events = borrowed.IsEmpty ? [] : new Event[borrowed.Length];
-        for (var place = 0; place < events.Length; place++)
-        {
-            events[place] = borrowed[place].Detach();
-        }
-
-        return events;
-    }
-
     /// <summary>Formats the event as readable text.</summary>
     public override string ToString() => $"{Type.ToString().ToUpperInvariant()} {Kv}";
 }

@@ -94,12 +94,10 @@ internal sealed class StoreWatch : IStoreWatch
                 else if (response.Kind == WatchResponseKind.Events)
                 {
                     next = response.Events.Span[^1].Kv.ModRevision + 1;
-                    var events = new StoreWatchResponse(Event.Detach(response.Events.Span))
+                    yield return new StoreWatchResponse(stream.KeepBorrowed())
                     {
                         Position = StoreCursor.PositionAt(_engine, next, scope),
                     };
-                    stream.ReturnBorrowed();
-                    yield return events;
                     await (cursor?.SaveAsync(next, cancellationToken) ?? ValueTask.CompletedTask);
                 }
                 else if (response.Kind == WatchResponseKind.Progress)
@@ -126,7 +124,7 @@ internal sealed class StoreWatch : IStoreWatch
                 await stream.WaitToReadAsync(cancellationToken);
             }
 
-            foreach (var change in Event.Detach(response.Events.Span))
+            foreach (var change in response.Events.IsEmpty ? [] : stream.KeepBorrowed())
             {
                 if (change.Kv.ModRevision > last)
                 {

@@ -26,6 +26,19 @@ internal sealed class EventBatch
         return _events.AsMemory(0, _count);
     }
 
+    /// <summary>Copies the events for a program. Each copy replaces its event, which halves the memory.</summary>
+    public Event[] Detach()
+    {
+        var copies = new Event[_count];
+        for (var place = 0; place < _count; place++)
+        {
+            copies[place] = _events[place] = _events[place].Detach();
+        }
+
+        Clear();
+        return copies;
+    }
+
     /// <summary>Releases the events.</summary>
     public void Clear()
     {

@@ -190,7 +190,7 @@ public sealed class WatchStream : IDisposable
                 cancellationToken.ThrowIfCancellationRequested();
                 if (TryBorrow(out response, out hasWork))
                 {
-                    response = response with { Events = Event.Detach(response.Events.Span) };
+                    response = response.Events.IsEmpty ? response : response with { Events = KeepBorrowed() };
                     return true;
                 }
             }
@@ -381,6 +381,9 @@ public sealed class WatchStream : IDisposable
 
     /// <summary>Releases the events of the last borrowed response. Used by the reader only.</summary>
     internal void ReturnBorrowed() => _batch.Clear();
+
+    /// <summary>Like <see cref="ReturnBorrowed"/>, but returns copies that stay valid.</summary>
+    internal Event[] KeepBorrowed() => _batch.Detach();
 
     internal void Forget(Watcher watcher)
     {
