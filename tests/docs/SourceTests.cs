@@ -36,6 +36,7 @@ public sealed partial class SourceTests
             "impl/client/Watch/WatchStarts.cs",
             "impl/core/Compaction/AutoCompactor.cs",
             "impl/core/Leases/LeaseExpiry.cs",
+            "impl/embedded/BufferRelease.cs",
             "impl/replica/Memory/MemoryShare.cs",
             "impl/replica/Node/ClusterNode.cs",
             "impl/replica/Node/Peers/Senders.cs",

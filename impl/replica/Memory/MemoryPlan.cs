@@ -92,7 +92,9 @@ internal sealed record MemoryPlan(long HeapBytes)
     /// <summary>The number of unacknowledged messages that fit into a follower's share, with large entries.</summary>
     public int MaxInflightAppends => (int)Math.Clamp(PeerEntryBytes / (2 * AppendBytes), 2, 256);
 
-    /// <summary>The limit on each kind of entries in memory: uncommitted, since the last snapshot, and before it.</summary>
+    /// <summary>
+    /// The limit on each kind of entries in memory: uncommitted, since the last snapshot, and before it.
+    /// </summary>
     public long BacklogBytes => HeapBytes / 32;
 
     /// <summary>The limit on the entries that a leader keeps for a follower that is behind.</summary>

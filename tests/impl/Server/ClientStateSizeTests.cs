@@ -77,7 +77,8 @@ public sealed class ClientStateSizeTests
     [Fact]
     public async Task An_embedded_watch_that_does_not_fit_throws_NoSpace()
     {
-        var engine = StoreEngine.CreateInMemory(new(), RealEnvironment.Instance with { Heap = new(new(Limit / 9L * 16)) });
+        var environment = RealEnvironment.Instance with { Heap = new(new(Limit / 9L * 16)) };
+        var engine = StoreEngine.CreateInMemory(new(), environment);
         await using var store = new VigilStore(engine);
         using var ending = new CancellationTokenSource();
         var watches = new List<Task<Event>>();
