@@ -193,9 +193,12 @@ internal sealed class HistoryReader(Keyspace keyspace, OpCounts counts, StoreSca
 
         var unread = watcher.Stream.Unread;
         var previous = watcher.WantsPrevious ? FindPrevious(index, version.Revision) : null;
+
+        // A program gets its own copy of a previous pair, which takes as much memory as another event.
+        var copyBytes = previous is not null && watcher.Stream.Memory is { MayBeKept: true } ? Event.OverheadBytes : 0;
         if (watcher.Buffer.SizeBytes > _maxHeldBytes)
         {
-            var previousBytes = previous is { } pair ? pair.Key.Length + pair.Version.Length : 0;
+            var previousBytes = previous is { } pair ? copyBytes + pair.Key.Length + pair.Version.Length : 0;
             _leftOutBytes += Event.OverheadBytes + index.Key.Length + version.Length + previousBytes;
             return watcher.Buffer.SizeBytes + _leftOutBytes <= maxBytes;
         }
@@ -203,7 +206,7 @@ internal sealed class HistoryReader(Keyspace keyspace, OpCounts counts, StoreSca
         var kv = unread.Add(new IndexEntry(index.Key, version));
         var prevKv = previous is { } before ? unread.Add(before) : null;
         var unreadBytes = version.Length - kv.Value.Length + (previous?.Version.Length - prevKv?.Value.Length ?? 0);
-        var change = new Event(kv, prevKv, version.Sub, unreadBytes);
+        var change = new Event(kv, prevKv, version.Sub, unreadBytes + copyBytes);
         return watcher.Buffer.TryAdd(change) && watcher.Buffer.SizeBytes <= maxBytes;
     }
 }
