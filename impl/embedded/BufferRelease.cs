@@ -10,28 +10,31 @@ internal sealed class BufferRelease : IDisposable
     /// <summary>A store is idle once it has had no write for one to two of these intervals.</summary>
     private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(5);
 
-    private readonly ReplicaAssembly _replica;
+    private readonly LocalMember _member;
+    private readonly ClusterNode? _node;
     private readonly long _smallLogBytes;
     private readonly ITimer? _timer;
     private long _checkedRevision;
     private long _flushedRevision;
     private bool _isReleasing;
 
-    /// <param name="replica">The store.</param>
+    /// <param name="member">The store.</param>
+    /// <param name="node">Writes its log; null for a store in memory.</param>
     /// <param name="time">The clock for the idle time.</param>
     /// <param name="smallLogBytes">The size of a WAL whose entries an idle store keeps.</param>
-    public BufferRelease(ReplicaAssembly replica, TimeProvider time, long smallLogBytes)
+    public BufferRelease(LocalMember member, ClusterNode? node, TimeProvider time, long smallLogBytes)
     {
-        (_replica, _smallLogBytes) = (replica, smallLogBytes);
-        replica.Member.Budget.ReleaseBuffers = () => Begin(isUrgent: true);
-        _timer = replica.Node is null ? null : time.CreateTimer(_ => CheckIdle(), null, IdleInterval, IdleInterval);
+        (_member, _node, _smallLogBytes) = (member, node, smallLogBytes);
+        member.Budget.ReleaseBuffers = () => Begin(isUrgent: true);
+        _timer = node is null ? null : time.CreateTimer(_ => CheckIdle(), null, IdleInterval, IdleInterval);
     }
 
     public void Dispose() => _timer?.Dispose();
 
-    private void CheckIdle()
+    /// <summary>Frees the buffers if the store has had no write since the previous call.</summary>
+    public void CheckIdle()
     {
-        var revision = _replica.Member.Store.CurrentRevision;
+        var revision = _member.Store.CurrentRevision;
         if (Interlocked.Exchange(ref _checkedRevision, revision) == revision
             && Interlocked.Exchange(ref _flushedRevision, revision) != revision)
         {
@@ -43,26 +46,25 @@ internal sealed class BufferRelease : IDisposable
     {
         if (!Interlocked.Exchange(ref _isReleasing, true))
         {
-            _replica.Member.Supervisor.Run("store.release", () => ReleaseAsync(isUrgent));
+            _member.Supervisor.Run("store.release", () => ReleaseAsync(isUrgent));
         }
     }
 
     private async Task ReleaseAsync(bool isUrgent)
     {
-        var member = _replica.Member;
         try
         {
             if (isUrgent)
             {
-                member.Store.EvictBuffers();
+                _member.Store.EvictBuffers();
             }
 
-            if (_replica.Node is { } node && member.Store.Segments.Measure().UnflushedBytes > 0)
+            if (_node is not null && _member.Store.Segments.Measure().UnflushedBytes > 0)
             {
-                await node.ReclaimAsync(isUrgent ? 0 : _smallLogBytes, CancellationToken.None);
+                await _node.ReclaimAsync(isUrgent ? 0 : _smallLogBytes, CancellationToken.None);
             }
 
-            member.Budget.Report();
+            _member.Budget.Report();
         }
         catch (RpcException e) when (EtcdErrors.Stopped.Is(e))
         {

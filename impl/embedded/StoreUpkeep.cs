@@ -36,7 +36,7 @@ internal sealed class StoreUpkeep : IDisposable
     public StoreUpkeep(ReplicaAssembly replica, VigilStoreOptions options, StoreEnvironment environment)
     {
         (_replica, _stepBytes) = (replica, environment.StepBytes);
-        _buffers = new BufferRelease(replica, environment.Time, SmallLogBytes);
+        _buffers = new BufferRelease(replica.Member, replica.Node, environment.Time, SmallLogBytes);
         _disk = Member.Space.Disk is { } disk ? new DiskCapacity(Member.Store, disk) : null;
         _retainsRevisions = options.RetainRevisions is not null;
         _compactor = replica.Compactor ?? (options.RetainRevisions is { } revisions

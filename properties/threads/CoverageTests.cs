@@ -21,7 +21,7 @@ public sealed partial class CoverageTests
 
     /// <summary>Thread-safe classes that have only read-only fields, whose accesses are not recorded.</summary>
     private static readonly string[] Uncovered =
-        ["ClientTls", "ClusterService", "HealthService", "PeerTls", "ProofNumbers"];
+        ["ClientTls", "ClusterService", "HealthService", "PeerTls", "ProofNumbers", "StoreMemory"];
 
     private static IEnumerable<MethodInfo> Searches => typeof(CoverageTests).Assembly.GetTypes()
         .SelectMany(static type => type.GetMethods())

@@ -104,6 +104,15 @@ public sealed class EmbeddedStoreTests
         .WithMaxCalls(before: 0, perThread: 2, after: 0)
         .CheckAsync();
 
+    [Simulated(Executions = 40)]
+    public Task Releasing_buffers_loses_no_event() => Concurrently.Test(() => new BufferedStore())
+        .Operation(Keys, (buffered, key) => buffered.Store.PutAsync(key, "x"))
+        .Operation(buffered => buffered.Release.CheckIdle())
+        .Operation(buffered => buffered.ReleaseAtOnce())
+        .Finally(buffered => buffered.ReadEvents())
+        .WithMaxCalls(before: 2, perThread: 2, after: 0)
+        .CheckAsync();
+
     /// <summary>The disk has room for one of the writes, but not for two.</summary>
     [Simulated(Executions = 30)]
     public Task Reservations_of_disk_space_are_linearizable() => Concurrently.Test(CreateDiskCapacity)
@@ -212,6 +221,48 @@ public sealed class EmbeddedStoreTests
         {
             await Store.DisposeAsync();
             Folder?.Dispose();
+        }
+    }
+
+    /// <summary>A store with a watcher whose events stay in its buffer.</summary>
+    private sealed class BufferedStore : IDisposable
+    {
+        private readonly StoreEngine _engine = StoreEngine.CreateInMemory(
+            new(), new StoreEnvironment(TimeProvider.System, new ConstantEntropy(), new PoolSpawner()));
+
+        private readonly WatchStream _stream;
+
+        public BufferedStore()
+        {
+            Store = new VigilStore(_engine);
+            Release = new BufferRelease(_engine.Member, node: null, TimeProvider.System, smallLogBytes: 0);
+            _stream = _engine.Store.OpenStream();
+            _stream.Create(new WatchOptions { Range = KeyRange.All });
+            Release.CheckIdle();
+        }
+
+        public VigilStore Store { get; }
+
+        public BufferRelease Release { get; }
+
+        public void ReleaseAtOnce() => _engine.Member.Budget.ReleaseBuffers!();
+
+        public List<KeyValue> ReadEvents()
+        {
+            List<KeyValue> pairs = [];
+            while (_stream.TryRead(out var response))
+            {
+                pairs.AddRange(response.Events.ToArray().Select(static change => change.Kv));
+            }
+
+            return pairs;
+        }
+
+        public void Dispose()
+        {
+            _stream.Dispose();
+            Release.Dispose();
+            Store.Dispose();
         }
     }
 

@@ -32,6 +32,12 @@ public sealed class HostStateTests
         .WithoutValues()
         .CheckAsync();
 
+    [Simulated(Executions = 100)]
+    public Task A_connection_is_admitted_once() => Concurrently.Test(() => new ConnectionAdmission(() => Stream.Null))
+        .Operation(admission => admission.TryAdmit())
+        .Operation(admission => admission.Dispose())
+        .CheckAsync();
+
     [Simulated(Executions = 300)]
     public Task Canceled_work_frees_its_slot() => Concurrently.Test(() => new BoundedWork())
         .Operation((work, token) => Record.ExceptionAsync(() => work.DoAsync(() => 1, token)), "Do")
