@@ -43,6 +43,10 @@ internal sealed class Component<TInput, TOutput, TView> : IComponent
     /// <summary>Creates an actor in a known state.</summary>
     public Actor<TInput, TOutput, TView> Rebuild(int state) => Rebuild(_states[state].Path);
 
+    /// <summary>Lists the steps that have run, each by its state and its input.</summary>
+    public IEnumerable<(int State, TInput Input)> ListSteps() => Enumerable.Range(0, _states.Count)
+        .SelectMany(number => _states[number].Steps, static (number, step) => (number, step.Input));
+
     /// <inheritdoc/>
     public HashAudit Audit(int maxSteps)
     {

@@ -38,6 +38,10 @@ internal abstract class StateSpace
         ? $"The search never reaches these situations: {string.Join(", ", unreached)}. Increase its bounds."
         : null;
 
+    /// <summary>Repeats steps to find state that the search doesn't see; null if there is none.</summary>
+    /// <param name="maxSteps">The number of steps to repeat.</param>
+    public virtual string? FindHiddenState(int maxSteps) => null;
+
     /// <summary>Checks liveness after the states were searched. By default, every cycle violates it.</summary>
     /// <param name="expanded">The number of states whose actions were taken, in breadth-first order.</param>
     /// <param name="findCycle">Finds any cycle of fair actions among those states.</param>
@@ -51,7 +55,7 @@ internal abstract class StateSpace
         {
             Limit = found is null ? limit : StateSearchLimit.None,
             Counterexample = found,
-            Omission = FindOmission(),
+            Omission = (isAudited ? FindHiddenState(options.MaxAuditedSteps) : null) ?? FindOmission(),
             LeftOut = [.. LeftOut],
             ComponentSteps = Components.Sum(static component => component.Steps),
             Audit = isAudited ? HashAudit.Of(Components, options.MaxAuditedSteps) : default,

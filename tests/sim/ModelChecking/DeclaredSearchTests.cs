@@ -33,6 +33,30 @@ public sealed class DeclaredSearchTests
     }
 
     [Fact]
+    public void A_step_must_not_change_a_static_field()
+    {
+        var search = StateSearch.Of(() => new Account())
+            .Action("fail a login", account => account.FailLogin())
+            .Always("the account is open", account => !account.IsLocked);
+        var options = new StateSearchOptions { Workers = 1 };
+
+        Assert.Contains("Account.s_failures = 1", search.Run(options).Incomplete, StringComparison.Ordinal);
+        Assert.Null(search.Ignore<Account>("s_failures").Run(options).Incomplete);
+    }
+
+    [Fact]
+    public void A_step_can_read_a_captured_variable_but_must_not_change_it()
+    {
+        List<int> sizes = [1];
+        var search = StateSearch.Of(() => new Shop(sizes[0])).Action("buy", shop => shop.BuyAsync()).AtMost(1);
+        var options = new StateSearchOptions { Workers = 1 };
+
+        Assert.Null(search.Run(options).Incomplete);
+        var changing = search.Action("count", shop => sizes.Add(shop.Stock)).AtMost(1);
+        Assert.Contains("sizes = [1, ", changing.Run(options).Incomplete, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_situation_that_never_occurs_makes_the_search_incomplete()
     {
         var search = StateSearch.Of(() => new Shop(stock: 2))
@@ -259,6 +283,18 @@ public sealed class DeclaredSearchTests
         public int Pending { get; private set; }
 
         public void Add() => Pending++;
+    }
+
+    /// <summary>The fifth failure locks it, but the first seems to change nothing.</summary>
+    private sealed class Account
+    {
+        private static int s_failures;
+
+        public Account() => s_failures = 0;
+
+        public bool IsLocked { get; private set; }
+
+        public void FailLogin() => IsLocked = ++s_failures == 5;
     }
 
     private sealed class Reader

@@ -99,7 +99,7 @@ internal sealed class DeclaredActor<T> : Actor<Move, ulong, DeclaredView>
         }
         finally
         {
-            if (_fields?.DescribeChanges(before, _system) is [_, ..] changes)
+            if (SystemFields.DescribeChanges(before, _fields?.Read(_system) ?? []) is [_, ..] changes)
             {
                 trace.Add("state", changes);
             }

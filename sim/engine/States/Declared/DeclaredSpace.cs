@@ -61,6 +61,32 @@ internal sealed class DeclaredSpace<T>(Declarations<T> declared) : StateSpace<in
     }
 
     /// <inheritdoc/>
+    /// <remarks>It repeats each kind of move at least once, and other steps that are spread evenly.</remarks>
+    public override string? FindHiddenState(int maxSteps)
+    {
+        if (declared.IsBuiltIn || _component is null)
+        {
+            return null;
+        }
+
+        var outside = new OutsideState([declared.Create, .. declared.Actions.Select(one => one.Run)], declared.Rules);
+        var stride = 1 + (_component.Steps / Math.Max(1, maxSteps));
+        var steps = _component.ListSteps();
+        foreach (var (state, move) in steps.DistinctBy(static step => step.Input)
+            .Union(steps.Where((_, index) => index % stride == 0)))
+        {
+            var actor = Rebuild(state);
+            if (outside.DescribeChanges(() => actor.Apply(move)) is [_, ..] changes)
+            {
+                return $"A step changes a static field or a captured variable, which no state includes: {changes}. "
+                    + "Move it into the system. If a static field doesn't affect behavior, pass it to Ignore.";
+            }
+        }
+
+        return null;
+    }
+
+    /// <inheritdoc/>
     public override StateViolation Describe(Exception thrown) =>
         (thrown as StateViolationException)?.Violation ?? declared.Describe(thrown);
 

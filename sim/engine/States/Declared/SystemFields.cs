@@ -27,16 +27,17 @@ internal sealed class SystemFields(HashRules rules) : IConstant
         .Path;
 
     /// <summary>Returns the text of each value that a trace can show.</summary>
-    public Dictionary<string, string> Read(object system) => List(system)
+    /// <param name="system">The object to read.</param>
+    /// <param name="name">The start of each path.</param>
+    public Dictionary<string, string> Read(object? system, string name = "") => List(system, name)
         .Select(static one => (one.Path, Text: TextOf(one.Value)))
         .Where(static one => one.Text.Length > 0)
         .DistinctBy(static one => one.Path)
         .ToDictionary();
 
-    /// <summary>Lists the values that differ from an earlier <see cref="Read"/>; empty if there are none.</summary>
-    public string DescribeChanges(Dictionary<string, string> before, object system)
+    /// <summary>Lists the values that differ between two reads; empty if there are none.</summary>
+    public static string DescribeChanges(Dictionary<string, string> before, Dictionary<string, string> after)
     {
-        var after = Read(system);
         List<string> changes =
         [
             .. after.Except(before).Select(static changed => $"{changed.Key} = {changed.Value}"),
@@ -72,11 +73,11 @@ internal sealed class SystemFields(HashRules rules) : IConstant
     private static bool IsCollection(object value) => value is Array
         || (value is IEnumerable && value.GetType().Namespace is "System.Collections.Generic");
 
-    private List<(string Path, object? Value)> List(object system)
+    private List<(string Path, object? Value)> List(object? system, string name = "")
     {
         var values = new List<(string, object?)>();
         var visited = new HashSet<object>(ReferenceEqualityComparer.Instance);
-        Add("", system);
+        Add(name, system);
         return values;
 
         void Add(string path, object? value)

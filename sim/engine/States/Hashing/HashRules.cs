@@ -45,7 +45,7 @@ internal sealed class HashRules(HashRules? inherited)
     /// <summary>The ignored fields that don't exist, for example because the runtime has renamed them.</summary>
     public IEnumerable<string> UnknownFields =>
         from entry in All(static rules => rules.IgnoredFields)
-        from name in entry.Names.Except(entry.Type?.GetFields(Declared).Select(NameOf) ?? [])
+        from name in entry.Names.Except(entry.Type?.GetFields(Declared | BindingFlags.Static).Select(NameOf) ?? [])
         select $"{entry.Type?.Name}.{name}";
 
     /// <summary>Creates an entry of <see cref="Values"/>.</summary>
@@ -62,15 +62,17 @@ internal sealed class HashRules(HashRules? inherited)
     public bool IsConstant(Type type) => All(static rules => rules.ConstantTypes).Any(type.IsAssignableTo);
 
     /// <summary>Returns the fields that a type declares and the hash includes.</summary>
-    public IEnumerable<FieldInfo> HashedFieldsOf(Type type)
+    public IEnumerable<FieldInfo> HashedFieldsOf(Type type) => type.GetFields(Declared)
+        .Where(field => !IsIgnored(field) && field.Name != IteratorThread)
+        .OrderBy(static field => field.MetadataToken);
+
+    /// <summary>Whether a field is among the <see cref="IgnoredFields"/>.</summary>
+    public bool IsIgnored(FieldInfo field)
     {
-        var definition = type.IsGenericType ? type.GetGenericTypeDefinition() : type;
-        var ignored = All(static rules => rules.IgnoredFields)
-            .Where(entry => entry.Type == definition || entry.Type == type)
-            .SelectMany(static entry => entry.Names);
-        return type.GetFields(Declared)
-            .Where(field => !ignored.Contains(NameOf(field)) && field.Name != IteratorThread)
-            .OrderBy(static field => field.MetadataToken);
+        var type = field.DeclaringType;
+        var definition = type is { IsGenericType: true } ? type.GetGenericTypeDefinition() : type;
+        return All(static rules => rules.IgnoredFields)
+            .Any(entry => (entry.Type == definition || entry.Type == type) && entry.Names.Contains(NameOf(field)));
     }
 
     /// <summary>The name of a field, or of the property or parameter that the field belongs to.</summary>
