@@ -64,7 +64,8 @@ public static class Simulation
     /// </para>
     /// <para>
     /// For an FsCheck property, use <c>[SeededProperty]</c> from the package Vigil.Simulation.FsCheck. In any other
-    /// FsCheck property, the schedule is neither shrunk nor saved, because it can't be replayed without its input.
+    /// FsCheck property, the schedule is neither shrunk nor saved, because it can't be replayed without its input. In
+    /// both, each input gets its own seeds.
     /// </para>
     /// </remarks>
     /// <param name="test">The test. It must create all its state each time it is called.</param>
@@ -126,7 +127,7 @@ public static class Simulation
             }
 
             result = hasUnseededInput
-                ? Search(options with { ShrinkExecutionsMax = 0 }, test)
+                ? SearchInput(options, test, InputSeeds.Of(code, name))
                 : Search(options with { Describe = SaveAndShrink }, test);
             found = result.Failure;
         }
@@ -164,6 +165,19 @@ public static class Simulation
             one.FollowsFromSeed ? settings.PasteSeed(one.Seed, name)
             : one.Execution > 0 ? settings.PasteSeed(options.Seed, name, one.Execution)
             : null;
+    }
+
+    /// <summary>Searches one input of an ordinary FsCheck property.</summary>
+    private static SimulationResult SearchInput(SimulationOptions options, Func<SimWorld, Task> test, InputSeeds seeds)
+    {
+        var distance = seeds.Take(Math.Max(0, options.Executions));
+        var result = Search(options with { Seed = unchecked(options.Seed + distance), ShrinkExecutionsMax = 0 }, test);
+        if (result.Failure is not null)
+        {
+            seeds.Keep(distance);
+        }
+
+        return result;
     }
 
     /// <summary>Runs the single execution that a seed determines. A failure is not shrunk.</summary>

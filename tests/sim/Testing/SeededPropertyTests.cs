@@ -145,6 +145,20 @@ public sealed partial class SeededPropertyTests(ITestOutputHelper output) : IDis
         Assert.Equal(".html", Path.GetExtension(Assert.Single(Directory.GetFiles(_folder.Path))));
     }
 
+    [Fact]
+    public void Each_input_of_an_unseeded_property_gets_its_own_schedules()
+    {
+        HashSet<int> drawn = [];
+        var property = Prop.ForAll<int>(_ =>
+        {
+            Simulation.Check(world => Task.FromResult(drawn.Add(world.Choose("n", 1 << 20))), Few, "A_test", Defaults);
+        });
+
+        Check.One(Config.QuickThrowOnFailure.WithMaxTest(20).WithQuietOnSuccess(true), property);
+
+        Assert.InRange(drawn.Count, 100, 200);
+    }
+
     private static bool IsTooLarge(string number) => int.Parse(number, CultureInfo.InvariantCulture) >= 50;
 
     private static async Task IncrementAsync(SimWorld world, byte[] keys, bool isAtomic = false)
