@@ -82,7 +82,7 @@ internal sealed record TestSearch(ScheduleOptions Options)
 
     /// <summary>Searches a method on its own request; returns null if the method is not a test.</summary>
     public static async Task<TestOutcome?> RunUnmarkedAsync(Type type, string method) =>
-        !IsRunning && RowsOf(await OpenAsync(type.Assembly.Location, lists: true), $"{type.FullName}.{method}").Any()
+        !IsRunning && RowsOf(await OpenAsync(type.Assembly.Location, lists: true), NameOf(type, method)).Any()
             ? await RunMarkedAsync(type, method, CancellationToken.None)
             : null;
 
@@ -119,15 +119,20 @@ internal sealed record TestSearch(ScheduleOptions Options)
             _ => options,
         });
 
+    private static string NameOf(Type type, string method) => $"{LoadedTests.NameOf(type)}.{method}";
+
     private static IEnumerable<string> RowsOf(ControlledTests tests, string method) => tests.Names.Where(name =>
         name.StartsWith(method, StringComparison.Ordinal) && name[method.Length..] is "" or ['(' or ' ', ..]);
 
     private async Task<TestOutcome> RunAsync(Type type, string method, CancellationToken stop)
     {
         var tests = await OpenAsync(type.Assembly.Location, lists: true, Options.SharesWorker);
-        var fullName = $"{type.FullName}.{method}";
+        var fullName = NameOf(type, method);
+        var rows = RowsOf(tests, fullName);
         List<TestOutcome> outcomes = [];
-        foreach (var name in RowsOf(tests, fullName))
+
+        // An explicit test isn't listed. If it is marked and has started, it must be searched or fail.
+        foreach (var name in RunsUnsearched ? rows.DefaultIfEmpty(fullName) : rows)
         {
             outcomes.Add(await RunAsync(tests, name, name, stop));
         }
@@ -180,7 +185,7 @@ internal sealed record TestSearch(ScheduleOptions Options)
                 FailurePipeline.Describe("Saving", () => Settings.Save(schedule)),
                 PasteSeed(result.Seeds));
             Settings.DeleteUnshrunk(label);
-            text += shrinks ? "" : ShrinkQuota.Note;
+            text += shrinks ? "" : $"\n{ShrinkQuota.Note.TrimEnd()}";
             throw new ControlledTestFailedException(text + remarks, found.StackTrace);
         }
 

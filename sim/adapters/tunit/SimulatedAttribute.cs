@@ -87,8 +87,11 @@ public sealed class SimulatedAttribute
         var test = dataGeneratorMetadata.TestInformation;
         var method = test?.Type.GetMethods()
             .FirstOrDefault(one => one.Name == test.Name && one.GetParameters().Length == test.Parameters.Length);
-        return method is not null && (method.GetParameters() is [] || TestCase.TakesWorld(method))
-            ? [() => TestCase.Placeholders(method)]
+
+        // TUnit passes a token itself.
+        return method is null ? []
+            : TestCase.TakesWorld(method) ? [() => TestCase.Placeholders(method)]
+            : method.GetParameters().All(static one => one.ParameterType == typeof(CancellationToken)) ? [() => []]
             : [];
     }
 }

@@ -15,9 +15,17 @@ internal sealed class SimulatedDiscoverer : FactDiscoverer
         !TestSearch.IsRunning || TestCase.TakesWorld(testMethod.Method)
             ? new([new SimulatedTestCase((XunitTestCase)CreateTestCase(discoveryOptions, testMethod, factAttribute))])
             : testMethod.Parameters.Count > 0
-            ? new TheoryDiscoverer().Discover(
-                discoveryOptions,
-                testMethod,
-                new TheoryAttribute { Skip = factAttribute.Skip, Timeout = factAttribute.Timeout })
+            ? new TheoryDiscoverer().Discover(discoveryOptions, testMethod, ToTheory(factAttribute))
             : base.Discover(discoveryOptions, testMethod, factAttribute);
+
+    private static TheoryAttribute ToTheory(IFactAttribute fact) => new()
+    {
+        Explicit = fact.Explicit,
+        Skip = fact.Skip,
+        SkipExceptions = fact.SkipExceptions,
+        SkipType = fact.SkipType,
+        SkipUnless = fact.SkipUnless,
+        SkipWhen = fact.SkipWhen,
+        Timeout = fact.Timeout,
+    };
 }

@@ -45,6 +45,7 @@ internal sealed class SimulatedTestCase : XunitTestCase
     }
 
     /// <inheritdoc/>
+    /// <remarks>A timeout limits each execution in virtual time, and not the whole search.</remarks>
     public override ValueTask<IReadOnlyCollection<IXunitTest>> CreateTests() => new(
     [
         new XunitTest(
@@ -58,7 +59,7 @@ internal sealed class SimulatedTestCase : XunitTestCase
             TestCaseDisplayName,
             testIndex: 0,
             Traits.ToDictionary(static one => one.Key, static one => (IReadOnlyCollection<string>)one.Value),
-            Timeout,
+            TestSearch.IsRunning ? Timeout : 0,
             TestSearch.IsRunning ? TestCase.Placeholders(TestMethod.Method) : [TestMethod]),
     ]);
 

@@ -108,6 +108,9 @@ internal sealed class LoadedTests
     public static string OnOneLine(string name) =>
         name.Replace("\r", "\\r", StringComparison.Ordinal).Replace("\n", "\\n", StringComparison.Ordinal);
 
+    /// <summary>The name of a class in the names of its tests. It has no type arguments.</summary>
+    public static string NameOf(Type type) => $"{type.FullName}".Split('`')[0];
+
     private static async Task RunAllAsync(IEnumerable<TestCase> tests)
     {
         foreach (var test in tests)
@@ -115,8 +118,6 @@ internal sealed class LoadedTests
             await test.RunAsync();
         }
     }
-
-    private static string NameOf(Type type) => $"{type.FullName}".Split('`')[0];
 
     private static string NameOf(TestCase test) => $"{NameOf(test.Type)}.{test.Method.Name}";
 

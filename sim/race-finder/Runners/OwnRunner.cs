@@ -29,7 +29,9 @@ internal sealed class OwnRunner(IReadOnlyList<Type> types, Dictionary<string, st
     ];
 
     /// <inheritdoc/>
-    public TestCase Adopt(Type type, MethodInfo method) => CaseOf(type, method, []);
+    public TestCase Adopt(Type type, MethodInfo method) => type.ContainsGenericParameters
+        ? new TestCase(type, method, static () => Task.FromException(TestFrameworks.Needs("type arguments")))
+        : CaseOf(type, method, []);
 
     /// <summary>The categories of a test.</summary>
     public static IReadOnlyList<KeyValuePair<string, string>> TraitsOf(Type type, MethodInfo method) =>

@@ -21,6 +21,8 @@ public sealed class Xunit3Tests
         Assert.Equal(
             [
                 $"{Tests}.FixtureTests.Assembly_and_collection_fixtures_are_created",
+                $"{Tests}.FormTests.A_conditional_theory_deadlocks(False)",
+                $"{Tests}.FormTests.A_timeout_counts_virtual_time",
                 $"{Tests}.SimulatedTests.A_process_cannot_be_searched",
                 $"{Tests}.SimulatedTests.A_test_that_skips_itself_is_skipped",
                 $"{Tests}.SimulatedTests.The_broken_lock_deadlocks",
@@ -43,6 +45,16 @@ public sealed class Xunit3Tests
 
         Assert.Matches("but can't be searched", (await tests.RunUnsearchedAsync(refused, default)).Unchecked);
         Assert.Equal(50, limited.Executions);
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public void A_mark_keeps_conditions_explicit_tests_and_timeouts()
+    {
+        var (_, output, _) = Programs.Of("dotnet", Assembly, "-class", $"{Tests}.FormTests", "-explicit", "on").Run();
+
+        Assert.Contains("Total: 3, Errors: 0, Failed: 2, Skipped: 0", output, StringComparison.Ordinal);
+        Assert.Equal(2, output.Split("BROKEN    The test is deadlocked").Length - 1);
     }
 
     [Fact]
