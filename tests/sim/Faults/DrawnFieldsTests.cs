@@ -40,7 +40,10 @@ public sealed class DrawnFieldsTests
         var fixedFields = types.SelectMany(static type => type.GetProperties().Select(NameOf))
             .Where(name => values.GetValueOrDefault(name) is not { Count: > 1 });
         Assert.Equal(NotForSweeps, fixedFields);
-        Assert.Empty(Enum.GetNames<FaultKind>().Except(values[$"{nameof(FaultStep)}.{nameof(FaultStep.Kind)}"]));
+
+        // The three properties draw restores, and require them beside each other feature.
+        var drawnKinds = values[$"{nameof(FaultStep)}.{nameof(FaultStep.Kind)}"];
+        Assert.Equal([nameof(FaultKind.Restore)], Enum.GetNames<FaultKind>().Except(drawnKinds));
 
         void Visit(object? value)
         {
