@@ -36,7 +36,7 @@ internal static class CaseReport
         var failure = found.IsRunaway ? found : found.Setup.Run(new SiteChooser(found.Choices));
         var failures = new SuiteFailures(Repository.Simulator, Save, Announce: static _ => { })
         {
-            Shrinker = Property.Shrinks ? new FailureShrinker { KeepsInput = isOwnCheck } : null,
+            Shrinker = Property.Shrinks ? new() { KeepsInput = isOwnCheck, RetriesWithFault = true } : null,
         };
         var saved = failures.Report(failure, Property.Seed, strategy, Property.PrintedSeed);
         Property.ShrunkSize = saved.Run.Steps;
