@@ -12,7 +12,8 @@ internal sealed class NUnitRunner(Assembly tests, Assembly nunit, Dictionary<str
     /// <inheritdoc/>
     public IReadOnlyList<TestCase> Discover(Type? type)
     {
-        var runner = Load(type);
+        // NUnit's filter of classes doesn't match the instances of a generic fixture.
+        var runner = Load(type is { ContainsGenericParameters: true } ? null : type);
         return [.. Leaves(runner.Need("LoadedTest")).Select(test => CaseOf(runner, test))];
     }
 
