@@ -28,6 +28,7 @@ internal sealed class SimInspector(
         var member = step.Member % servers.Names.Count;
         var server = network.Connect(process, servers.Names[member]);
         using var timeout = new CancellationTokenSource(Timeout, process.Clock);
+        var begin = process.Clock.GetTimestamp();
         try
         {
             var options = await SimUsers.LogInAsync(server, SimUsers.OperatorOf(servers), timeout.Token);
@@ -42,6 +43,11 @@ internal sealed class SimInspector(
                 StatusKind.Room => DefragmentAsync(new Api.Maintenance.MaintenanceClient(server), options),
                 _ => throw Invariant.Unreachable("Unknown kind of status."),
             });
+        }
+        catch (RpcException failure) when (Api.EtcdErrors.InvalidAuthToken.Is(failure)
+            && process.Clock.GetElapsedTime(begin).TotalMilliseconds >= servers.Plan.World.TokenTtlMs)
+        {
+            // A fault has delayed the call for longer than its token lives.
         }
         catch (RpcException failure) when (!Api.BrokenConnection.Ended(failure))
         {
