@@ -48,7 +48,6 @@ public sealed class Xunit3Tests
     }
 
     [Fact]
-    [Trait("Category", "Long")]
     public void A_mark_keeps_conditions_explicit_tests_and_timeouts()
     {
         var (_, output, _) = Programs.Of("dotnet", Assembly, "-class", $"{Tests}.FormTests", "-explicit", "on").Run();
